@@ -2,6 +2,7 @@ package io.stillpoint.console.socket;
 
 import io.stillpoint.console.GogoCommands;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -11,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -86,20 +88,10 @@ public final class ShellSocket {
       } catch (IOException e) {
         // The cause may be temporary, such as too many open files. Pause to avoid a busy loop.
         LOG.warn("Cannot accept a shell connection: {}", e.getMessage());
-        if (!pause()) {
+        if (!Wait.pause(Duration.ofMillis(200))) {
           return;
         }
       }
-    }
-  }
-
-  private static boolean pause() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(200);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

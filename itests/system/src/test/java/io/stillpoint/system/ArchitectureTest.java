@@ -1,7 +1,9 @@
 package io.stillpoint.system;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,14 +16,21 @@ import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Enforces the rules of docs/internals/architecture.md on the main classes of every module. */
 class ArchitectureTest {
@@ -43,7 +52,8 @@ class ArchitectureTest {
           "item",
           "catalog",
           "backend",
-          "request");
+          "request",
+          "time");
 
   private static JavaClasses main;
 
@@ -130,6 +140,49 @@ class ArchitectureTest {
         .callConstructorWhere(
             DescribedPredicate.describe(
                 "the target is Thread", call -> call.getTargetOwner().isEquivalentTo(Thread.class)))
+        .check(main);
+  }
+
+  @Test
+  void engineSleepsOnlyThroughWait() {
+    assertNoCalls(ENGINE + ".", Thread.class, "sleep");
+    assertNoCalls(ENGINE + ".", TimeUnit.class, "sleep");
+    assertNoCalls(ENGINE + ".", LockSupport.class, "park.*");
+  }
+
+  @Test
+  void onlyTheTimePackageSchedulesTheEnginesWork() {
+    noClasses()
+        .that(resideInAPackage(ENGINE + ".").and(resideOutsideOfPackages(ENGINE + "time")))
+        .should()
+        .dependOnClassesThat()
+        .areAssignableTo(ScheduledExecutorService.class)
+        .orShould()
+        .callMethodWhere(
+            target(nameMatching("(elasticS|s)cheduler|new.*Scheduled.*|delayedExecutor")))
+        .check(main);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"admin", "backup", "table", "changelog", "job", "catalog"})
+  void backgroundWorkReadsTheEngineClock(String layer) {
+    assertNoCalls(ENGINE + layer + "..", Instant.class, "now");
+    assertNoCalls(ENGINE + layer + "..", System.class, "currentTimeMillis");
+    assertNoCalls(ENGINE + layer + "..", InstantSource.class, "system");
+    assertNoCalls(ENGINE + layer + "..", Clock.class, "system.*");
+  }
+
+  private static void assertNoCalls(String from, Class<?> owner, String method) {
+    noClasses()
+        .that()
+        .resideInAPackage(from)
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "the target is " + owner.getSimpleName() + "." + method,
+                access ->
+                    access.getTargetOwner().isEquivalentTo(owner)
+                        && access.getName().matches(method)))
         .check(main);
   }
 

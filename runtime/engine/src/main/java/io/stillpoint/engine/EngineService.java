@@ -16,15 +16,11 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
-import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -45,16 +41,14 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   /** The time allowed for a call. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private static final long SWEEP_INTERVAL_SECONDS = 60;
+  private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
   private final EngineAssembly engine;
   private final NameRegistry registry;
   private final RequestRecorder recorder;
   private final RegistryCache registrations;
   private final Authenticator authenticator;
-  private final ScheduledExecutorService scheduler = Threads.scheduler("stillpoint-token-sweep", 1);
-
-  private final Future<?> sweeps;
+  private final Scheduler scheduler;
 
   /**
    * Whether the sweeper knows the existing tables, which may hold tokens from before this start.
@@ -84,12 +78,11 @@ public final class EngineService implements RequestHandler, RequestStatistics {
             () -> settings.current().home(),
             ControlOperations.of(tableOperations, accountOperations),
             TIMEOUT,
-            InstantSource.system(),
+            backends.clock(),
             MemoryBudget.forRequests(),
             MemoryBudget.forResponses());
-    sweeps =
-        scheduler.scheduleWithFixedDelay(
-            this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    scheduler = new Scheduler(backends.clock(), "token-sweep", 1);
+    scheduler.repeat(this::sweep, SWEEP_INTERVAL, SWEEP_INTERVAL);
   }
 
   /**
@@ -130,9 +123,6 @@ public final class EngineService implements RequestHandler, RequestStatistics {
       engine.tokenSweeper().sweep();
     } catch (ServiceException | StorageException e) {
       LOG.debug("Postponed the removal of expired client request tokens: {}", e.getMessage());
-    } catch (RuntimeException e) {
-      // An uncaught exception would silently cancel the schedule.
-      LOG.error("Failed to remove expired client request tokens; the next sweep will try again", e);
     }
   }
 
@@ -145,8 +135,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   /** Rejects new requests and waits briefly for those in flight. */
   @Deactivate
   public void close() {
-    sweeps.cancel(true);
-    scheduler.shutdownNow();
+    scheduler.close();
     engine.close();
   }
 }

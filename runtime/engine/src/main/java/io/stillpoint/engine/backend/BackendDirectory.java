@@ -4,6 +4,7 @@ import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
@@ -26,6 +27,7 @@ import org.osgi.service.component.annotations.Deactivate;
  */
 @Component(service = BackendDirectory.class)
 public final class BackendDirectory {
+  private final EngineClock clock;
   private final BackendServices services;
   private final InstanceAdmission admission;
   private final RequestSuspensions suspensions;
@@ -39,9 +41,19 @@ public final class BackendDirectory {
 
   /** Creates a directory that optionally skips admission, for use without a control plane. */
   public BackendDirectory(boolean skipAdmission) {
+    this(skipAdmission, new EngineClock());
+  }
+
+  public BackendDirectory(boolean skipAdmission, EngineClock clock) {
+    this.clock = clock;
     services = new BackendServices(skipAdmission);
     admission = new InstanceAdmission(services);
     suspensions = new RequestSuspensions(services);
+  }
+
+  /** Returns the clock of the engine that this directory belongs to. */
+  public EngineClock clock() {
+    return clock;
   }
 
   public BackendServices services() {

@@ -4,22 +4,17 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.guard.BackendMonitor;
 import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Quarantines instances that repeatedly violate the contract, and runs the watchdog that cancels
@@ -28,8 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 @Component(service = InstanceQuarantine.class, immediate = true)
 public final class InstanceQuarantine {
-  private static final Logger LOG = LoggerFactory.getLogger(InstanceQuarantine.class);
-  private static final long POLL_INTERVAL_MILLIS = 250;
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final BackendServices services;
@@ -41,8 +36,7 @@ public final class InstanceQuarantine {
 
   private long graceUntil = lastPoll;
 
-  private final ScheduledExecutorService watchdog =
-      Executors.newSingleThreadScheduledExecutor(Threads.factory("stillpoint-watchdog"));
+  private final Scheduler watchdog;
 
   @Activate
   public InstanceQuarantine(
@@ -50,9 +44,8 @@ public final class InstanceQuarantine {
     services = directory.services();
     this.settings = settings;
     services.setViolationListener(this::onViolation);
-    ScheduledFuture<?> unused =
-        watchdog.scheduleWithFixedDelay(
-            this::poll, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    watchdog = new Scheduler(directory.clock(), "watchdog", 1);
+    watchdog.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
   private void onViolation(ContractViolation violation) {
@@ -97,21 +90,16 @@ public final class InstanceQuarantine {
   }
 
   private void poll() {
-    try {
-      if (!recentlyPaused()) {
-        services.monitors().forEach(BackendMonitor::cancelOverdueCalls);
-      }
-      synchronized (breakers) {
-        breakers.forEach(
-            (instance, breaker) -> {
-              if (breaker.releaseIfExpired(System.nanoTime())) {
-                setQuarantine(instance, null);
-              }
-            });
-      }
-    } catch (RuntimeException e) {
-      // An uncaught exception would silently cancel the schedule.
-      LOG.error("The backend watchdog failed and will retry", e);
+    if (!recentlyPaused()) {
+      services.monitors().forEach(BackendMonitor::cancelOverdueCalls);
+    }
+    synchronized (breakers) {
+      breakers.forEach(
+          (instance, breaker) -> {
+            if (breaker.releaseIfExpired(System.nanoTime())) {
+              setQuarantine(instance, null);
+            }
+          });
     }
   }
 
@@ -167,7 +155,7 @@ public final class InstanceQuarantine {
 
   @Deactivate
   public void close() {
-    watchdog.shutdownNow();
+    watchdog.close();
     services.setViolationListener(violation -> {});
   }
 }

@@ -2,11 +2,11 @@ package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class RequestSuspensions {
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long POLL_INTERVAL_NANOS = 1_000_000;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
   private static final Logger LOG = LoggerFactory.getLogger(RequestSuspensions.class);
 
   private final Map<String, RequestSuspension> suspensions = new ConcurrentHashMap<>();
@@ -55,11 +55,9 @@ public final class RequestSuspensions {
     if (found == null) {
       return 0;
     }
-    while (found.bulkhead().inFlight() > 0 && !deadline.hasPassed()) {
-      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
+    if (!Wait.until(deadline, POLL_INTERVAL, () -> found.bulkhead().inFlight() == 0)
+        && Thread.interrupted()) {
+      throw new InterruptedException();
     }
     int remaining = found.bulkhead().inFlight();
     return Math.max(

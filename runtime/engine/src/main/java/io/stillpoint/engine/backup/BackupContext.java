@@ -17,6 +17,7 @@ import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -35,6 +36,10 @@ public record BackupContext(
     Duration checkpointInterval,
     StepListener<BackupStep> onStep) {
   public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+
+  Instant now() {
+    return backends.clock().instant();
+  }
 
   JobRecords jobs() {
     return new JobRecords(registry);

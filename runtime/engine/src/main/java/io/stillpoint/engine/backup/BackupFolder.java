@@ -106,7 +106,8 @@ final class BackupFolder {
         folder,
         manifest,
         job.get(BackupJob.Parameter.BUCKET),
-        job.get(BackupJob.Parameter.PREFIX));
+        job.get(BackupJob.Parameter.PREFIX),
+        context.now());
     store.put(folder + Manifest.FILE, manifest.encode());
     context.onStep().accept(BackupStep.MANIFEST_WRITTEN);
   }

@@ -80,17 +80,18 @@ public record BackupJob(
   }
 
   /** Creates a record that is not stored yet. */
-  public static BackupJob create(Kind kind, TableDefinition table) {
-    return create(kind, table, Instant.now(), RANDOM.nextInt());
+  static BackupJob create(Kind kind, TableDefinition table, Instant now) {
+    return create(kind, table, now, RANDOM.nextInt(), now);
   }
 
-  static BackupJob create(Kind kind, TableDefinition table, Instant requested, int suffix) {
+  static BackupJob create(
+      Kind kind, TableDefinition table, Instant requested, int suffix, Instant now) {
     return new BackupJob(
         String.format(Locale.ROOT, "%014d-%08x", requested.toEpochMilli(), suffix),
         kind,
         table,
         Map.of(),
-        JobStatus.queued(),
+        JobStatus.queued(now),
         0);
   }
 

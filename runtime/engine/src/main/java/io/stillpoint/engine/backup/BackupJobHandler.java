@@ -64,6 +64,9 @@ abstract class BackupJobHandler implements JobHandler {
   /** Removes metadata that a finished job no longer needs. */
   void onFinished() {}
 
+  /** Called after {@link #save} has stored a status. */
+  void onSaved() {}
+
   @Override
   public final Step step() {
     BackupJob stored = context.jobs().find(job.id()).orElseThrow();
@@ -186,7 +189,7 @@ abstract class BackupJobHandler implements JobHandler {
     if (!status().problem().equals(reason)) {
       save(
           status()
-              .withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0))
+              .withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0, context.now()))
               .withState(State.RUNNING, reason));
     }
     return new Step.Blocked(position(), WAIT_INTERVAL);
@@ -201,6 +204,7 @@ abstract class BackupJobHandler implements JobHandler {
   /** Stores a status, which also confirms that this attempt still owns the job. */
   final void save(JobStatus status) {
     job = context.jobs().save(job, status);
+    onSaved();
   }
 
   final BackupJob job() {

@@ -5,15 +5,15 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.backup.config.StoreLocation;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -25,14 +25,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
-  private static final long INITIAL_DELAY_SECONDS = 5;
-  private static final long INTERVAL_SECONDS = 30;
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(5);
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
   private static final long SYNC_WAIT_SECONDS = 4;
 
   private final BackupContext context;
   private final BackupScheduler scheduler;
-  private final ScheduledExecutorService executor =
-      Threads.scheduler("stillpoint-backup-maintenance", 1);
+  private final Scheduler executor;
   private volatile StoreLocation synced;
   private volatile List<String> problems = List.of();
   private Future<?> requestedSync;
@@ -41,9 +40,8 @@ public final class BackupMaintenance {
   BackupMaintenance(BackupContext context, BackupScheduler scheduler) {
     this.context = context;
     this.scheduler = scheduler;
-    Future<?> unused =
-        executor.scheduleWithFixedDelay(
-            this::run, INITIAL_DELAY_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    executor = new Scheduler(context.backends().clock(), "backup-maintenance", 1);
+    executor.repeat(this::run, INITIAL_DELAY, INTERVAL);
   }
 
   /** Returns what went wrong in the latest pass. */
@@ -65,7 +63,7 @@ public final class BackupMaintenance {
     try {
       syncOnce();
       context.stores().store().folders(BackupInfo.ROOT);
-      Instant now = Instant.now();
+      Instant now = context.now();
       report(scheduler.run(now));
       if (now.isAfter(nextPurge)) {
         context.jobs().purge(now);
@@ -76,14 +74,14 @@ public final class BackupMaintenance {
     } catch (StorageException | ServiceException e) {
       LOG.debug("Backup maintenance needs the metadata store: {}", e.getMessage());
     } catch (RuntimeException | Error e) {
-      // An uncaught failure would silently end all schedules.
+
       LOG.error("Backup maintenance failed", e);
       report(List.of(e.toString()));
     }
   }
 
   private void report(List<String> found) {
-    if (problems.isEmpty() && !executor.isShutdown()) {
+    if (problems.isEmpty() && !executor.isClosed()) {
       found.forEach(problem -> LOG.warn("{}", problem));
     }
     problems = found;
@@ -122,12 +120,12 @@ public final class BackupMaintenance {
 
   private synchronized Future<?> requestSync() {
     if (requestedSync == null || requestedSync.isDone()) {
-      requestedSync = executor.submit(this::syncOnce);
+      requestedSync = executor.submit(Executors.callable(this::syncOnce));
     }
     return requestedSync;
   }
 
   void close() {
-    executor.shutdownNow();
+    executor.close();
   }
 }

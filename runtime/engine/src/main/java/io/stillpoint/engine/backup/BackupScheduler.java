@@ -90,7 +90,8 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .ifPresent(
             located ->
                 service.start(
-                    BackupJob.create(BackupJob.Kind.BACKUP, located.definition(), due, suffix)
+                    BackupJob.create(
+                            BackupJob.Kind.BACKUP, located.definition(), due, suffix, context.now())
                         .with(Parameter.SCHEDULE, schedule.name())
                         .with(Parameter.NAME, "scheduled-" + schedule.name())));
   }

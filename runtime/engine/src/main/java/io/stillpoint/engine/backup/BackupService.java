@@ -29,6 +29,7 @@ import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -38,9 +39,13 @@ import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -59,7 +64,9 @@ public final class BackupService implements AutoCloseable {
   private static final int THREADS = 4;
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
   private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /** How often a waiting request checks whether another server has started its job. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final BackupContext context;
   private final SettingsSource settings;
@@ -70,7 +77,10 @@ public final class BackupService implements AutoCloseable {
   /** Separate, so that a restore never waits for a slow backup. */
   private final JobSlots loadSlots = new JobSlots(Runtime.getRuntime().maxMemory());
 
-  private final StoreCalls storeCalls = new StoreCalls();
+  private final StoreCalls storeCalls;
+
+  /** Wakes the requests that wait for their jobs to start, by job ID. */
+  private final Map<String, CountDownLatch> starting = new ConcurrentHashMap<>();
 
   /** Compresses blocks and loads batches. Each job limits its own tasks. */
   private final ExecutorService helpers =
@@ -106,6 +116,7 @@ public final class BackupService implements AutoCloseable {
   private BackupService(BackupContext context, SettingsSource settings, Duration lease) {
     this.context = context;
     this.settings = settings;
+    storeCalls = new StoreCalls(context.backends().clock());
     continuous =
         new ContinuousBackups(
             context.backends(),
@@ -117,7 +128,7 @@ public final class BackupService implements AutoCloseable {
         new JobRunner<>(
             context.registry(),
             new Handlers(),
-            Threads.scheduler("stillpoint-backup", THREADS),
+            new Scheduler(context.backends().clock(), "backup", THREADS),
             lease);
     listener = instance -> runner.wake();
     context.backends().services().addListener(listener);
@@ -141,11 +152,34 @@ public final class BackupService implements AutoCloseable {
       BackupJob job = JobRecords.requestOf(queued);
       return switch (job.kind()) {
         case BACKUP, EXPORT ->
-            new WriteHandler(context, helpers, job, sources, writeSlots, queued.generation());
+            new WriteHandler(
+                context,
+                helpers,
+                job,
+                sources,
+                writeSlots,
+                queued.generation(),
+                () -> onStarted(job));
         case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
         case DELETE -> new DeleteHandler(context, helpers, job);
       };
     }
+  }
+
+  private void onStarted(BackupJob job) {
+    CountDownLatch started = starting.get(job.id());
+    if (started != null) {
+      started.countDown();
+    }
+  }
+
+  public Instant now() {
+    return context.now();
+  }
+
+  /** Creates the record of a job, without storing it. */
+  public BackupJob newJob(Kind kind, TableDefinition table) {
+    return BackupJob.create(kind, table, context.now());
   }
 
   public JobRecords jobs() {
@@ -196,24 +230,32 @@ public final class BackupService implements AutoCloseable {
    * caller's later writes.
    */
   public BackupJob startWriting(BackupJob request) {
-    BackupJob job = start(request);
+    CountDownLatch started = new CountDownLatch(1);
+    starting.put(request.id(), started);
+    try {
+      BackupJob job = start(request);
+      awaitStart(job.id(), started);
+      return job;
+    } finally {
+      starting.remove(request.id(), started);
+    }
+  }
+
+  private void awaitStart(String id, CountDownLatch started) {
     Deadline deadline = Deadline.after(SNAPSHOT_WAIT);
     try {
-      while (!deadline.hasPassed()
-          && jobs()
-              .find(job.id())
-              .map(BackupJob::status)
-              .filter(
-                  status ->
-                      status.activity().phase() == JobStatus.Phase.QUEUED
-                          && status.problem().isEmpty())
-              .isPresent()) {
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      while (!started.await(
+          Math.min(POLL_INTERVAL.toNanos(), deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
+        if (deadline.hasPassed()
+            || jobs().find(id).filter(job -> !job.status().hasStarted()).isEmpty()) {
+          return;
+        }
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     } catch (StorageException | ServiceException e) {
       // The job is accepted, so the request must not report a failure.
     }
-    return job;
   }
 
   /**
@@ -262,7 +304,7 @@ public final class BackupService implements AutoCloseable {
       throw new ServiceException(
           ErrorType.BACKUP_IN_USE, "Backup is being created or restored: " + backup.arn());
     }
-    start(BackupJob.create(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
+    start(newJob(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
   }
 
   boolean isInUse(BackupInfo backup) {

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,9 +28,11 @@ public final class JobRecords {
   private static final int MAX_ACTIVE = 10_000;
 
   private final Metadata metadata;
+  private final EngineClock clock;
 
   public JobRecords(NameRegistry registry) {
     metadata = new Metadata(registry);
+    clock = registry.clock();
   }
 
   /**
@@ -121,7 +124,8 @@ public final class JobRecords {
    * Stores a new status, or throws {@code StaleRevisionException} if the record has changed since
    * it was read.
    */
-  BackupJob save(BackupJob job, JobStatus status) {
+  BackupJob save(BackupJob job, JobStatus next) {
+    JobStatus status = next.withUpdated(clock.instant());
     Bytes value = job.with(status, 0).encode();
     VersionedRow row =
         metadata.call(

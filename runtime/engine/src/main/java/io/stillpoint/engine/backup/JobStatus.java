@@ -51,8 +51,8 @@ public record JobStatus(
    * @param total the estimated number of items, or 0 if unknown
    */
   public record Activity(Phase phase, Instant started, long items, long bytes, long total) {
-    static Activity begin(Phase phase, long total) {
-      return new Activity(phase, Instant.now(), 0, 0, total);
+    static Activity begin(Phase phase, long total, Instant now) {
+      return new Activity(phase, now, 0, 0, total);
     }
 
     Activity at(long newItems, long newBytes) {
@@ -60,16 +60,14 @@ public record JobStatus(
     }
   }
 
-  static JobStatus queued() {
+  static JobStatus queued(Instant now) {
     return new JobStatus(
-        State.RUNNING,
-        "",
-        0,
-        Activity.begin(Phase.QUEUED, 0),
-        0,
-        Checkpoint.START,
-        "",
-        Instant.now());
+        State.RUNNING, "", 0, Activity.begin(Phase.QUEUED, 0, now), 0, Checkpoint.START, "", now);
+  }
+
+  /** Returns whether the job has left the queue, or has said why it cannot. */
+  boolean hasStarted() {
+    return activity.phase() != Phase.QUEUED || !problem.isEmpty();
   }
 
   public boolean isFinished() {
@@ -85,29 +83,26 @@ public record JobStatus(
         verifiedParts,
         checkpoint,
         fingerprint,
-        Instant.now());
+        updated);
+  }
+
+  JobStatus withUpdated(Instant now) {
+    return new JobStatus(
+        state, problem, attempts, activity, verifiedParts, checkpoint, fingerprint, now);
   }
 
   JobStatus withNextAttempt() {
     return new JobStatus(
-        state,
-        problem,
-        attempts + 1,
-        activity,
-        verifiedParts,
-        checkpoint,
-        fingerprint,
-        Instant.now());
+        state, problem, attempts + 1, activity, verifiedParts, checkpoint, fingerprint, updated);
   }
 
   JobStatus withActivity(Activity next) {
     return new JobStatus(
-        state, "", attempts, next, verifiedParts, checkpoint, fingerprint, Instant.now());
+        state, "", attempts, next, verifiedParts, checkpoint, fingerprint, updated);
   }
 
   JobStatus withVerifiedParts(int parts) {
-    return new JobStatus(
-        state, problem, 0, activity, parts, checkpoint, fingerprint, Instant.now());
+    return new JobStatus(state, problem, 0, activity, parts, checkpoint, fingerprint, updated);
   }
 
   JobStatus withCheckpoint(Checkpoint next, String source) {
@@ -119,7 +114,7 @@ public record JobStatus(
         verifiedParts,
         next,
         source,
-        Instant.now());
+        updated);
   }
 
   JsonWriter write(JsonWriter out) {

@@ -12,12 +12,12 @@ import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.Watermark;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -32,7 +32,7 @@ final class LoadHandler extends BackupJobHandler {
 
   private final ItemSources sources;
   private final JobSlots slots;
-  private final Deadline creationDeadline = Deadline.after(CREATION_TIMEOUT);
+  private final Countdown creationDeadline = context.backends().clock().after(CREATION_TIMEOUT);
   private TableData target;
   private ItemSource source;
   private int verifiedParts;
@@ -94,7 +94,9 @@ final class LoadHandler extends BackupJobHandler {
       save(
           status().activity().phase() == Phase.VERIFYING
               ? status()
-              : status().withActivity(Activity.begin(Phase.VERIFYING, source.estimatedItems())));
+              : status()
+                  .withActivity(
+                      Activity.begin(Phase.VERIFYING, source.estimatedItems(), context.now())));
     } else if (status().fingerprint().equals(source.fingerprint())) {
       verifiedParts = source.parts();
       save(status());
@@ -134,7 +136,7 @@ final class LoadHandler extends BackupJobHandler {
     if (status().activity().phase() != Phase.COPYING) {
       save(
           status()
-              .withActivity(Activity.begin(Phase.COPYING, source.estimatedItems()))
+              .withActivity(Activity.begin(Phase.COPYING, source.estimatedItems(), context.now()))
               .withCheckpoint(status().checkpoint(), source.fingerprint()));
     }
     context.onStep().accept(BackupStep.VERIFIED);
@@ -209,7 +211,7 @@ final class LoadHandler extends BackupJobHandler {
     }
     table.ifPresent(
         partial ->
-            context.control().lifecycle().delete(BackupContext.toInfo(partial), Instant.now()));
+            context.control().lifecycle().delete(BackupContext.toInfo(partial), context.now()));
     return true;
   }
 

@@ -2,10 +2,10 @@ package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,9 +18,11 @@ import java.util.function.Supplier;
 public final class StoreCalls {
   private static final int THREADS = 8;
 
-  private final ExecutorService executor = Threads.scheduler("stillpoint-store-call", THREADS);
+  private final Scheduler executor;
 
-  StoreCalls() {}
+  StoreCalls(EngineClock clock) {
+    executor = new Scheduler(clock, "store-call", THREADS);
+  }
 
   /**
    * Returns the result of a call, or empty if the deadline passes first. The call may then still
@@ -45,6 +47,6 @@ public final class StoreCalls {
   }
 
   void close() {
-    executor.shutdownNow();
+    executor.close();
   }
 }

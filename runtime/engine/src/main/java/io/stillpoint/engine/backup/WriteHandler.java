@@ -22,13 +22,14 @@ import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +43,7 @@ final class WriteHandler extends BackupJobHandler {
   private final JobSlots slots;
   private final BackupFolder folder;
   private final String attempt;
+  private final Runnable onStarted;
   private DataFileWriter writer;
   private ItemSource source;
   private Supplier<StoredItem> input;
@@ -57,12 +59,21 @@ final class WriteHandler extends BackupJobHandler {
       BackupJob job,
       ItemSources sources,
       JobSlots slots,
-      long generation) {
+      long generation,
+      Runnable onStarted) {
     super(context, helpers, job);
+    this.onStarted = onStarted;
     this.sources = sources;
     this.slots = slots;
     folder = new BackupFolder(context, job);
     attempt = "g" + generation + "-" + UUID.randomUUID();
+  }
+
+  @Override
+  void onSaved() {
+    if (status().hasStarted()) {
+      onStarted.run();
+    }
   }
 
   @Override
@@ -83,7 +94,7 @@ final class WriteHandler extends BackupJobHandler {
       }
       try {
         long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
-        save(status().withActivity(new Activity(Phase.COPYING, Instant.now(), 0, 0, total)));
+        save(status().withActivity(new Activity(Phase.COPYING, context.now(), 0, 0, total)));
       } catch (LimitExceededException e) {
         slots.release(this);
         return waitFor("Waiting for a snapshot permit: " + e.getMessage());
@@ -194,7 +205,7 @@ final class WriteHandler extends BackupJobHandler {
       items++;
       bytes += item.size();
       if (count * nanosPerItem - elapsed > MIN_PAUSE_NANOS) {
-        LockSupport.parkNanos(count * nanosPerItem - elapsed);
+        Wait.pause(Duration.ofNanos(count * nanosPerItem - elapsed));
       }
       elapsed = System.nanoTime() - start;
     }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +61,10 @@ public final class NameRegistry {
    */
   public static NameRegistry on(BackendDirectory directory, Supplier<String> home) {
     return new NameRegistry(directory, home, null);
+  }
+
+  public EngineClock clock() {
+    return directory.clock();
   }
 
   public InstanceIdentities identities() {

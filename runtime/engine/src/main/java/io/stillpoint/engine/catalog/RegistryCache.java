@@ -89,7 +89,7 @@ public final class RegistryCache {
 
   /** Lists the registry again. Blocks, and fails as {@link NameRegistry} does. */
   List<TableRegistration> refresh() {
-    Instant start = Instant.now();
+    Instant start = backends.clock().instant();
     Deadline prompt = Deadline.after(TIMEOUT.dividedBy(2));
     try {
       List<TableRegistration> rows = registry.listAllByPage(hanging ? LONG_TIMEOUT : TIMEOUT);

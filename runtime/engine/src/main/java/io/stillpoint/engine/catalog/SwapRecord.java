@@ -149,11 +149,10 @@ public record SwapRecord(
   }
 
   /** Returns this record in another state, with every table PENDING. */
-  public SwapRecord withState(State next, String reason) {
+  public SwapRecord withState(State next, String reason, Instant now) {
     List<Member> reset =
         members.stream().map(member -> member.with(SwapPhase.PENDING, member.progress())).toList();
-    return new SwapRecord(
-        id, account, reset, next, cutovers, startedAt, Instant.now(), reason, "", revision);
+    return new SwapRecord(id, account, reset, next, cutovers, startedAt, now, reason, "", revision);
   }
 
   /** Returns this record with one member replaced. */
@@ -170,12 +169,12 @@ public record SwapRecord(
   }
 
   /** Returns the record that follows once every table is DONE. */
-  public SwapRecord settled() {
+  public SwapRecord settled(Instant now) {
     if (state != State.MOVING) {
-      return withState(keepsBothCopies() ? State.CUT_OVER : State.ENDED, problem);
+      return withState(keepsBothCopies() ? State.CUT_OVER : State.ENDED, problem, now);
     }
     List<Member> moved = members.stream().map(Member::reversed).toList();
-    Instant now = Instant.now();
+
     return new SwapRecord(
         id, account, moved, State.CUT_OVER, cutovers + 1, startedAt, now, "", "", revision);
   }

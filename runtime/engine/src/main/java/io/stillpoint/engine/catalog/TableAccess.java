@@ -10,6 +10,7 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -289,7 +289,7 @@ public final class TableAccess {
                 + "' was still being changed at the deadline. The request was not applied; send "
                 + "it again.");
       }
-      LockSupport.parkNanos(RELOAD_DELAY.toNanos());
+      Wait.pause(RELOAD_DELAY);
     }
     return current;
   }

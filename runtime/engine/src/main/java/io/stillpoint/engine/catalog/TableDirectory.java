@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
@@ -50,7 +51,7 @@ public final class TableDirectory {
     }
   }
 
-  private record Route(TableHandle handle, Deadline expiry) {}
+  private record Route(TableHandle handle, Countdown expiry) {}
 
   @Activate
   public TableDirectory(@Reference BackendDirectory backends, @Reference NameRegistry registry) {
@@ -73,6 +74,11 @@ public final class TableDirectory {
 
   public Duration maxRouteAge() {
     return maxRouteAge;
+  }
+
+  /** Returns when a route expires if the registry confirms it now. */
+  public Countdown newRouteExpiry() {
+    return registry.clock().after(maxRouteAge);
   }
 
   public TableLocator locator() {
@@ -123,7 +129,7 @@ public final class TableDirectory {
     if (known != null) {
       return known;
     }
-    Deadline expiry = Deadline.after(maxRouteAge);
+    Countdown expiry = newRouteExpiry();
     LocatedTable located =
         registrations
             .find(account, name, deadline)
@@ -139,7 +145,7 @@ public final class TableDirectory {
    *
    * @param expiry {@link #maxRouteAge} after the start of the registry read that led to the copy
    */
-  public void cache(LocatedTable located, Deadline expiry) {
+  public void cache(LocatedTable located, Countdown expiry) {
     routes.put(Name.of(located.definition()), new Route(toHandle(located), expiry));
   }
 
@@ -203,7 +209,7 @@ public final class TableDirectory {
 
   private void revalidate(List<Name> names, Supplier<List<TableRegistration>> read) {
     // Start the clock first, so that a process pause during the read counts toward the age.
-    Deadline expiry = Deadline.after(maxRouteAge);
+    Countdown expiry = newRouteExpiry();
     Predicate<TableHandle> isValid = readValidator(read);
     for (Name name : names) {
       routes.computeIfPresent(

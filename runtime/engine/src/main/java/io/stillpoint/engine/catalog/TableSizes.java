@@ -90,7 +90,7 @@ public final class TableSizes {
             (key, known) -> known.lineage().equals(table.definition().lineage()) ? known : null);
     if (table.status() == TableStatus.DELETING
         || table.isPending()
-        || (last != null && last.staleAtNanos() - System.nanoTime() > 0)) {
+        || (last != null && last.staleAtNanos() - backends.clock().nanoTime() > 0)) {
       return Optional.ofNullable(last).map(Measurement::sizes);
     }
     try {
@@ -133,9 +133,9 @@ public final class TableSizes {
     TableId id = table.definition().id();
     Deadline deadline = Deadline.after(timeout);
     try {
-      long start = System.nanoTime();
+      long start = backends.clock().nanoTime();
       Sizes sizes = measure(table, deadline);
-      long now = System.nanoTime();
+      long now = backends.clock().nanoTime();
       long ttlNanos =
           Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), COST_FACTOR * (now - start)));
       Measurement result = new Measurement(sizes, table.definition().lineage(), now + ttlNanos);
@@ -149,7 +149,7 @@ public final class TableSizes {
             new Measurement(
                 last == null ? null : last.sizes(),
                 table.definition().lineage(),
-                System.nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
+                backends.clock().nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
       }
       throw e;
     } finally {

@@ -13,6 +13,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Blocks writers during a swap's write pause.
@@ -103,7 +103,7 @@ final class WriteBarrier {
         resumeWrites(paused, deadline);
         return tables.reopen(paused, deadline);
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      Wait.pause(POLL_INTERVAL);
     }
   }
 

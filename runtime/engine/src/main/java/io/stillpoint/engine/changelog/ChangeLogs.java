@@ -7,13 +7,13 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -40,10 +40,10 @@ public final class ChangeLogs implements AutoCloseable {
   private final Sequencer sequencer;
   private final TablePoller<Maintenance> poller;
 
-  public ChangeLogs(BackendDirectory backends, TableDirectory tables, InstantSource clock) {
+  public ChangeLogs(BackendDirectory backends, TableDirectory tables) {
     this.backends = backends;
     access = new TableAccess(backends, tables);
-    sequencer = new Sequencer(clock);
+    sequencer = new Sequencer(backends.clock());
     poller =
         new TablePoller<>(
             "sequencer",
@@ -107,11 +107,11 @@ public final class ChangeLogs implements AutoCloseable {
   private final class Maintenance implements TablePoller.Task {
     private final TableDefinition table;
     private volatile Instant sequencedUntil = sequencer.clock().instant();
-    private final FenceSchedule fences = new FenceSchedule();
-    private Deadline nextTrim = Deadline.after(TRIM_INTERVAL);
+    private final FenceSchedule fences = new FenceSchedule(backends.clock());
+    private Countdown nextTrim = backends.clock().after(TRIM_INTERVAL);
 
     /** Spaces out failing fences, because each attempt can hold up the table's writers. */
-    private Deadline nextUpkeep = Deadline.after(Duration.ZERO);
+    private Countdown nextUpkeep = backends.clock().after(Duration.ZERO);
 
     private long lastChunk;
     private int idlePasses;
@@ -147,7 +147,7 @@ public final class ChangeLogs implements AutoCloseable {
           return true;
         }
         if (nextTrim.hasPassed() && !sequencer.trim(log)) {
-          nextTrim = Deadline.after(TRIM_INTERVAL);
+          nextTrim = backends.clock().after(TRIM_INTERVAL);
         }
         return nextTrim.hasPassed();
       } catch (TransientException | OutcomeUnknownException e) {
@@ -155,7 +155,7 @@ public final class ChangeLogs implements AutoCloseable {
             "Cannot fence or trim the change log of table '{}'; will retry in a minute: {}",
             table.name(),
             e.getMessage());
-        nextUpkeep = Deadline.after(TRIM_INTERVAL);
+        nextUpkeep = backends.clock().after(TRIM_INTERVAL);
         return false;
       }
     }

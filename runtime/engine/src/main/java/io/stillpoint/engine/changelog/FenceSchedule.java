@@ -1,6 +1,7 @@
 package io.stillpoint.engine.changelog;
 
-import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 
 /**
@@ -21,9 +22,14 @@ final class FenceSchedule {
   /** Longer, because a fence makes a swap repeat its current step. */
   private static final Duration INTERVAL_DURING_SWAP = Duration.ofMinutes(5);
 
+  private final EngineClock clock;
   private long mark = -1;
-  private Deadline due;
-  private Deadline dueDuringSwap;
+  private Countdown due;
+  private Countdown dueDuringSwap;
+
+  FenceSchedule(EngineClock clock) {
+    this.clock = clock;
+  }
 
   /**
    * Returns whether to fence now. Call after each poll.
@@ -33,8 +39,8 @@ final class FenceSchedule {
   boolean isDue(LogHead head, int idlePasses, boolean swapping) {
     if (head.mark() != mark) {
       mark = head.mark();
-      due = Deadline.after(INTERVAL);
-      dueDuringSwap = Deadline.after(INTERVAL_DURING_SWAP);
+      due = clock.after(INTERVAL);
+      dueDuringSwap = clock.after(INTERVAL_DURING_SWAP);
     }
     return head.consumed() >= FEW
         && (swapping

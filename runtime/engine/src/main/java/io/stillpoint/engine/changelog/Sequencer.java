@@ -15,6 +15,7 @@ import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.support.concurrent.BatchSizer;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
@@ -90,7 +90,7 @@ public final class Sequencer {
       long before = remaining;
       remaining = pass(log, false);
       if (remaining == before) {
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
+        Wait.pause(RETRY_DELAY);
       }
     }
     return true;

@@ -4,14 +4,14 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.InstanceScheduler;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.InstanceScheduler;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,9 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -46,7 +43,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   private final BackendDirectory backends;
   private final Predicate<TableDefinition> condition;
   private final Function<TableDefinition, T> factory;
-  private final ScheduledExecutorService timer;
+  private final Scheduler timer;
   private final InstanceScheduler scheduler;
   private final Map<String, InstancePoller> instances = new ConcurrentHashMap<>();
 
@@ -74,11 +71,9 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     this.backends = backends;
     this.condition = condition;
     this.factory = factory;
-    scheduler = new InstanceScheduler(name);
-    timer = Threads.scheduler("stillpoint-" + name, 1);
-    long interval = DISCOVERY_INTERVAL.toMillis();
-    Future<?> unused =
-        timer.scheduleWithFixedDelay(this::wake, interval, interval, TimeUnit.MILLISECONDS);
+    scheduler = new InstanceScheduler(backends.clock(), name);
+    timer = new Scheduler(backends.clock(), name, 1);
+    timer.repeat(this::wake, DISCOVERY_INTERVAL, DISCOVERY_INTERVAL);
   }
 
   /** Starts a search for tables without waiting for it. */
@@ -99,7 +94,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.close();
     scheduler.close();
   }
 
@@ -169,7 +164,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
           return;
         }
         problem = Objects.requireNonNullElse(e.getMessage(), e.toString());
-        if (previous.problem().isEmpty() && !timer.isShutdown()) {
+        if (previous.problem().isEmpty() && !timer.isClosed()) {
           LOG.info("The {} of table '{}' will retry: {}", name, table.name(), e.toString());
         }
       }

@@ -6,6 +6,7 @@ import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,7 +29,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   private final H handler;
   private JobProgress progress;
   private boolean saved = true;
-  private long savedAt = System.nanoTime();
+  private Countdown renewal;
   private Bytes result;
 
   /** Whether a step has failed. The handler may then be inconsistent, so it runs no more steps. */
@@ -43,6 +44,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     this.runner = runner;
     this.claim = claim;
     this.handler = handler;
+    this.renewal = runner.clock().after(runner.lease().dividedBy(3));
     this.progress = JobProgress.of(claim.job());
     this.result = claim.job().cancelled() ? CANCELED_RESULT : null;
   }
@@ -130,7 +132,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
 
   /** Makes the next run a save if a third of the lease has elapsed. Returns {@code delay}. */
   private Duration renewLeaseIfDue(Duration delay) {
-    saved = System.nanoTime() - savedAt < runner.lease().toNanos() / 3;
+    saved = !renewal.hasPassed();
     return delay;
   }
 
@@ -151,7 +153,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
       return null;
     }
     saved = true;
-    savedAt = System.nanoTime();
+    renewal = runner.clock().after(runner.lease().dividedBy(3));
     if (ownership == ClaimStatus.CANCELLED) {
       result = CANCELED_RESULT;
     }

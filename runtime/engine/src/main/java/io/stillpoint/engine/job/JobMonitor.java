@@ -4,17 +4,13 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -35,14 +31,13 @@ public final class JobMonitor implements AutoCloseable {
   public static final Duration STALL_TIME = Duration.ofMinutes(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(JobMonitor.class);
-  private static final long POLL_SECONDS = 10;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
   private static final int MAX_JOBS = 10_000;
 
   private final NameRegistry registry;
-  private final LongSupplier nanoTime;
 
   /** Not a runner's executor, whose threads may be the ones that hang. */
-  private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-job-monitor", 1);
+  private final Scheduler poller;
 
   /** The latest observations, by queue and job ID. */
   private final Map<String, Map<String, Observation>> queues = new ConcurrentHashMap<>();
@@ -81,20 +76,9 @@ public final class JobMonitor implements AutoCloseable {
 
   @Activate
   public JobMonitor(@Reference NameRegistry registry) {
-    this(registry, System::nanoTime);
-  }
-
-  private JobMonitor(NameRegistry registry, LongSupplier nanoTime) {
     this.registry = registry;
-    this.nanoTime = nanoTime;
-    // The future is not needed: poll() does not throw.
-    Future<?> unused =
-        poller.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
-  }
-
-  /** Creates a monitor without OSGi, on a clock like {@link System#nanoTime}. Close it. */
-  public static JobMonitor of(NameRegistry registry, LongSupplier nanoTime) {
-    return new JobMonitor(registry, nanoTime);
+    poller = new Scheduler(registry.clock(), "job-monitor", 1);
+    poller.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
   /** Starts observing a queue in the background. Does not block. */
@@ -119,7 +103,7 @@ public final class JobMonitor implements AutoCloseable {
     try (Lease<CoordinationStore> store = registry.lease()) {
       jobs = store.service().jobs().unfinished(queue, MAX_JOBS, JobRunner.defaultDeadline());
     }
-    long now = nanoTime.getAsLong();
+    long now = registry.clock().nanoTime();
     Map<String, Observation> before = queues.getOrDefault(queue, Map.of());
     Map<String, Observation> after = new HashMap<>();
     List<Report> reports = new ArrayList<>();
@@ -143,6 +127,6 @@ public final class JobMonitor implements AutoCloseable {
   @Deactivate
   @Override
   public void close() {
-    poller.shutdownNow();
+    poller.close();
   }
 }

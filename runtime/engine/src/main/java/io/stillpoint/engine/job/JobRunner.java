@@ -9,6 +9,9 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
@@ -17,10 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -66,7 +65,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
 
   private final NameRegistry registry;
   private final JobKind<H> kind;
-  private final ScheduledExecutorService executor;
+  private final Scheduler scheduler;
   private final Duration lease;
 
   /** Owner recorded with each claim: the process ID for operators, and a UUID for uniqueness. */
@@ -88,30 +87,22 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   public record Status<H>(H handler, String problem) {}
 
   /** A job's consecutive failures on this server. Expires, since another server may take over. */
-  private record Failure<H>(Status<H> status, int failures, long since) {
-    boolean isExpired() {
-      return System.nanoTime() - since > FAILURE_RETENTION.toNanos();
-    }
-  }
+  private record Failure<H>(Status<H> status, int failures, Countdown retention) {}
 
   /**
    * Creates a runner and starts polling.
    *
    * @param registry provides the metadata store, which holds the queue
-   * @param executor runs the steps; {@link #close} shuts it down
+   * @param scheduler runs the steps; {@link #close} closes it
    * @param lease how long an unresponsive server keeps a job; must exceed the longest step
    */
-  public JobRunner(
-      NameRegistry registry, JobKind<H> kind, ScheduledExecutorService executor, Duration lease) {
+  public JobRunner(NameRegistry registry, JobKind<H> kind, Scheduler scheduler, Duration lease) {
     this.registry = registry;
     this.kind = kind;
-    this.executor = executor;
+    this.scheduler = scheduler;
     this.lease = lease;
-    // The future is not needed: wake() does not throw.
-    Future<?> unused =
-        executor.scheduleWithFixedDelay(
-            this::wake, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    schedule(this::purgePeriodically, POLL_INTERVAL);
+    scheduler.repeat(this::wake, POLL_INTERVAL, POLL_INTERVAL);
+    scheduler.repeat(() -> purge(JOB_RETENTION), POLL_INTERVAL, PURGE_INTERVAL);
   }
 
   /**
@@ -190,14 +181,6 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
     }
   }
 
-  private void purgePeriodically() {
-    try {
-      purge(JOB_RETENTION);
-    } finally {
-      schedule(this::purgePeriodically, PURGE_INTERVAL);
-    }
-  }
-
   /** Deletes jobs that completed at least {@code age} ago. Blocks. */
   void purge(Duration age) {
     try (Lease<CoordinationStore> store = registry.lease()) {
@@ -222,7 +205,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   private void claim() {
     // Clear the flag first, so that a concurrent wake-up triggers another attempt.
     claimScheduled.set(false);
-    failed.values().removeIf(Failure::isExpired);
+    failed.values().removeIf(failure -> failure.retention().hasPassed());
     try {
       while (hasCapacity()) {
         Optional<Claim> claim;
@@ -267,7 +250,8 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
 
   /** Records that a failed job was released, and schedules a claim after the retry delay. */
   void onReleased(ClaimedJob<H> job, Status<H> status, Duration retryDelay) {
-    failed.put(job.id(), new Failure<>(status, failures(job.id()) + 1, System.nanoTime()));
+    failed.put(
+        job.id(), new Failure<>(status, failures(job.id()) + 1, clock().after(FAILURE_RETENTION)));
     claimed.remove(job.id(), job);
     job.close();
     schedule(this::wake, retryDelay.plus(Duration.ofMillis(10)));
@@ -283,7 +267,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   }
 
   boolean isStopping() {
-    return executor.isShutdown();
+    return scheduler.isClosed();
   }
 
   private int failures(String id) {
@@ -302,18 +286,12 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
    */
   @Override
   public void close() {
-    executor.shutdownNow();
-    try {
-      if (!executor.awaitTermination(SHUTDOWN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.warn(
-            "A job step in queue {} did not stop within {} s; this server's jobs will "
-                + "resume when their leases expire",
-            kind.queue(),
-            SHUTDOWN_TIMEOUT.toSeconds());
-        return;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Scheduler.closeAll(List.of(scheduler), SHUTDOWN_TIMEOUT)) {
+      LOG.warn(
+          "A job step in queue {} did not stop within {} s; this server's jobs will "
+              + "resume when their leases expire",
+          kind.queue(),
+          SHUTDOWN_TIMEOUT.toSeconds());
       return;
     }
     Deadline deadline = Deadline.after(SHUTDOWN_TIMEOUT);
@@ -328,6 +306,10 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
     return registry.lease();
   }
 
+  EngineClock clock() {
+    return registry.clock();
+  }
+
   Duration lease() {
     return lease;
   }
@@ -337,20 +319,6 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   }
 
   void schedule(Runnable task, Duration delay) {
-    try {
-      Future<?> unused =
-          executor.schedule(
-              () -> {
-                try {
-                  task.run();
-                } catch (RuntimeException e) {
-                  LOG.error("Unexpected failure in the runner of queue {}", kind.queue(), e);
-                }
-              },
-              delay.toMillis(),
-              TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("The runner of queue {} has stopped", kind.queue());
-    }
+    scheduler.schedule(task, delay);
   }
 }

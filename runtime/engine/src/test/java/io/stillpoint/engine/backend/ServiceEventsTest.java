@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.reflect.Proxy;
@@ -51,11 +52,11 @@ class ServiceEventsTest {
             properties,
             () -> {
               reading.countDown();
-              awaitOrFail(changing);
+              await(changing);
             });
     CompletableFuture<Void> arrival =
         CompletableFuture.runAsync(() -> events.bind("service", reference));
-    awaitOrFail(reading);
+    await(reading);
     properties.put(STATUS, "SERVING");
     changing.countDown();
     events.update("service", reference);
@@ -79,16 +80,6 @@ class ServiceEventsTest {
     events.unbind("service", first);
     events.bind("service", reference(new ConcurrentHashMap<>(), () -> {}));
     assertEquals(List.of("arrived null", "left", "arrived null"), received);
-  }
-
-  private static void awaitOrFail(CountDownLatch latch) {
-    try {
-      if (!latch.await(10, TimeUnit.SECONDS)) {
-        throw new AssertionError("the other thread did not get there within 10 s");
-      }
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
   }
 
   /** Creates a reference that runs {@code afterFirstRead} after its properties are first copied. */

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
-import static io.stillpoint.engine.table.lifecycle.TestEngine.await;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -101,7 +101,7 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, settings, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    monitor = JobMonitor.of(engine.registry, System::nanoTime);
+    monitor = new JobMonitor(engine.registry);
     jobs = new JobAdmin(engine.registry, monitor);
     requests =
         new EngineService(

@@ -2,7 +2,7 @@ package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.table.lifecycle.TestEngine.await;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;

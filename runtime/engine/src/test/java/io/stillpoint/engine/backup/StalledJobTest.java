@@ -2,7 +2,7 @@ package io.stillpoint.engine.backup;
 
 import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
-import static io.stillpoint.engine.table.lifecycle.TestEngine.await;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.felix.hc.api.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("OPS-7")
 class StalledJobTest {
   private final SlowBackend slow = new SlowBackend();
-  private final AtomicLong nanoTime = new AtomicLong();
+
   private TestBackend backend;
   private BackupServer server;
   private JobMonitor monitor;
@@ -46,7 +45,7 @@ class StalledJobTest {
     backend = slow.wrap(TestBackend.inFile(folder.resolve("local.db")));
     server = new BackupServer(folder, backend);
     server.createTable(TABLE, 3, 1);
-    monitor = JobMonitor.of(server.engine.registry, nanoTime::get);
+    monitor = new JobMonitor(server.engine.registry);
     health = new JobProblems(server.engine.registry, monitor);
     jobs = new JobAdmin(server.engine.registry, monitor);
   }
@@ -75,7 +74,7 @@ class StalledJobTest {
   private void assertWarnsAfterStallTime(String text) {
     assertTrue(health.execute().isOk());
     assertEquals(0, stalledJobs());
-    nanoTime.addAndGet(JobMonitor.STALL_TIME.toNanos());
+    server.engine.clock.advance(JobMonitor.STALL_TIME);
     Result result = health.execute();
     assertEquals(Result.Status.WARN, result.getStatus());
     assertContains(text, result.toString());
@@ -134,7 +133,7 @@ class StalledJobTest {
     awaitFailedAttempts(3);
     assertTrue(health.execute().isOk());
     awaitFailedAttempts(4);
-    nanoTime.addAndGet(JobMonitor.STALL_TIME.toNanos());
+    server.engine.clock.advance(JobMonitor.STALL_TIME);
     String warning = health.execute().toString();
     assertContains("is stalled", warning);
     assertContains("The store is away.", warning);

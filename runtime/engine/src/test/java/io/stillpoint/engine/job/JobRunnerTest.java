@@ -1,5 +1,6 @@
 package io.stillpoint.engine.job;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,17 +13,15 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -36,12 +35,13 @@ class JobRunnerTest {
   private static final int STEPS = 5;
 
   private final TestBackend backend = TestBackend.inMemory();
+  private final TestClock clock = new TestClock();
   private final BackendDirectory backends = directory();
-  private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
+  private final List<Scheduler> schedulers = new ArrayList<>();
 
   /** Creates one server's view of the shared backend. */
   private BackendDirectory directory() {
-    BackendDirectory directory = new BackendDirectory(true);
+    BackendDirectory directory = new BackendDirectory(true, clock);
     directory.services().addStorage(backend.storage(), properties("SERVING"));
     directory.services().addCoordination(backend.coordination(), properties("SERVING"));
     return directory;
@@ -63,7 +63,7 @@ class JobRunnerTest {
 
   @AfterEach
   void close() {
-    executors.forEach(ScheduledThreadPoolExecutor::shutdownNow);
+    Scheduler.closeAll(schedulers);
     backends.close();
     backend.close();
   }
@@ -86,8 +86,8 @@ class JobRunnerTest {
 
   private JobRunner<CountingHandler> runner(
       BackendDirectory directory, Duration lease, IntConsumer step) {
-    ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(2);
-    executors.add(executor);
+    Scheduler scheduler = new Scheduler(clock, "counting", 2);
+    schedulers.add(scheduler);
     JobKind<CountingHandler> kind =
         new JobKind<>() {
           @Override
@@ -102,7 +102,7 @@ class JobRunnerTest {
                 new AtomicInteger(from.isEmpty() ? 0 : Integer.parseInt(from)), step);
           }
         };
-    return new JobRunner<>(NameRegistry.on(directory, () -> "local"), kind, executor, lease);
+    return new JobRunner<>(NameRegistry.on(directory, () -> "local"), kind, scheduler, lease);
   }
 
   private Job job(String id) {
@@ -112,22 +112,6 @@ class JobRunnerTest {
   private boolean isDone(String id) {
     Job job = job(id);
     return job != null && job.state() == Job.State.DONE;
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    Deadline deadline = Deadline.after(TIMEOUT);
-    while (!condition.getAsBoolean()) {
-      assertTrue(!deadline.hasPassed(), "timed out after " + TIMEOUT + " waiting until " + what);
-      LockSupport.parkNanos(1_000_000);
-    }
-  }
-
-  private static void awaitLatch(CountDownLatch proceed) {
-    try {
-      assertTrue(proceed.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
-    } catch (InterruptedException e) {
-      throw new TransientException("the runner stopped", e);
-    }
   }
 
   @Test
@@ -188,7 +172,7 @@ class JobRunnerTest {
     for (int i = 0; i < 100; i++) {
       runner.submit("a", Bytes.EMPTY);
     }
-    await("few tasks are left", () -> executors.get(0).getQueue().size() < 10);
+    await("few tasks are left", () -> clock.pendingTasks() < 10);
     setHomeStatus("SERVING");
     await("a/1 is done", () -> isDone("a/1"));
   }
@@ -203,7 +187,7 @@ class JobRunnerTest {
             LEASE,
             step -> {
               if (step == 0 && started.incrementAndGet() == 2) {
-                awaitLatch(proceed);
+                await(proceed);
               }
             });
     runner.submit("a", Bytes.EMPTY);
@@ -275,7 +259,7 @@ class JobRunnerTest {
               }
             });
     stopped.submit("a", Bytes.EMPTY);
-    awaitLatch(stepping);
+    await(stepping);
     stopped.close();
     assertEquals(Job.State.READY, job("a/1").state());
     List<Integer> steps = new CopyOnWriteArrayList<>();
@@ -287,7 +271,7 @@ class JobRunnerTest {
   @Test
   @Tag("OPS-8")
   void releasesJobsOnShutdown() throws Exception {
-    assertResumesAfterShutdown(step -> awaitLatch(new CountDownLatch(1)), List.of(2, 3, 4));
+    assertResumesAfterShutdown(step -> await(new CountDownLatch(1)), List.of(2, 3, 4));
   }
 
   @Test
@@ -315,10 +299,10 @@ class JobRunnerTest {
             step -> {
               steps.add(step);
               stepping.countDown();
-              awaitLatch(proceed);
+              await(proceed);
             });
     runner.submit("a", Bytes.EMPTY);
-    awaitLatch(stepping);
+    await(stepping);
     runner.cancel("a");
     await("the cancellation is stored", () -> job("a/1").cancelled());
     proceed.countDown();
@@ -342,7 +326,7 @@ class JobRunnerTest {
       steps.add(step);
       if (step == at) {
         reached.countDown();
-        awaitLatch(proceed);
+        await(proceed);
       }
     }
   }
@@ -354,7 +338,7 @@ class JobRunnerTest {
   private void forceTakeover(Breakpoint first, Breakpoint second) {
     JobRunner<CountingHandler> frozen = runner(Duration.ofMillis(200), first::step);
     frozen.submit("a", Bytes.EMPTY);
-    awaitLatch(first.reached);
+    await(first.reached);
     JobRunner<CountingHandler> next = runner(LEASE, second::step);
     await(
         "the second runner has claimed the job",
@@ -441,7 +425,7 @@ class JobRunnerTest {
   void renewsLeaseWithEachCheckpoint() {
     Breakpoint first = new Breakpoint(2);
     runner(LEASE, first::step).submit("a", Bytes.EMPTY);
-    awaitLatch(first.reached);
+    await(first.reached);
     // Jobs are claimed in queue order, so this runner would take the first job if it were free.
     runner(LEASE, step -> {}).submit("b", Bytes.EMPTY);
     await("the second is done", () -> isDone("b/1"));

@@ -76,7 +76,8 @@ public final class BackupAdmin implements Backups {
               service.findSource(account, request.table(), TableData.defaultDeadline());
           return service
               .startWriting(
-                  BackupJob.create(Kind.BACKUP, source)
+                  service
+                      .newJob(Kind.BACKUP, source)
                       .with(Parameter.NAME, name)
                       .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
               .id();
@@ -98,7 +99,7 @@ public final class BackupAdmin implements Backups {
     return run(
         () -> {
           Backup found = findAvailable(backup);
-          Instant start = Instant.now();
+          Instant start = service.now();
           BackupReader reader = BackupReader.of(service.stores().store(), found.info().folder());
           long done = 0;
           for (int part = 0; part < reader.parts(); part++) {
@@ -109,7 +110,7 @@ public final class BackupAdmin implements Backups {
             }
             progress.accept(
                 new Progress(
-                    done, reader.estimatedItems(), Duration.between(start, Instant.now())));
+                    done, reader.estimatedItems(), Duration.between(start, service.now())));
           }
           return summarize(found);
         });
@@ -157,7 +158,8 @@ public final class BackupAdmin implements Backups {
           TableDefinition table =
               tables.define(request.account(), target(request.table()).toCreateTable(schema), null);
           BackupJob job =
-              BackupJob.create(Kind.IMPORT, table)
+              service
+                  .newJob(Kind.IMPORT, table)
                   .with(Parameter.PATH, path.toString())
                   .with(Parameter.FORMAT, format.encode());
           return service

@@ -55,7 +55,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
                     "Age of the last good backup",
                     row.account(),
                     row.name(),
-                    Duration.between(latest.get(row.table()), Instant.now()).toMillis() / 1000.0))
+                    Duration.between(latest.get(row.table()), service.now()).toMillis() / 1000.0))
         .toList();
   }
 

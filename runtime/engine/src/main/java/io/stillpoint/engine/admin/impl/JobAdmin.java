@@ -12,10 +12,11 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.ttl.ExpiryJobs;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
@@ -28,24 +29,26 @@ public final class JobAdmin implements Jobs {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int POLLS_PER_REPORT = 20;
 
+  private final EngineClock clock;
   private final JobRecords jobs;
   private final JobProblems problems;
 
   @Activate
   public JobAdmin(@Reference NameRegistry registry, @Reference JobMonitor monitor) {
+    clock = registry.clock();
     jobs = new JobRecords(registry);
     problems = new JobProblems(registry, monitor);
   }
 
   @Override
   public List<JobSummary> list() {
-    Instant since = Instant.now().minus(Duration.ofDays(1));
+    Instant since = clock.instant().minus(Duration.ofDays(1));
     List<Problem> reported = problemsOf(JobRecords.QUEUE);
     return Stream.concat(
             AdminErrors.translate("job:list", jobs::all).stream()
                 .filter(job -> !job.status().isFinished() || job.status().updated().isAfter(since))
                 .map(job -> summarize(job, reported)),
-            problemsOf(BackfillJobs.QUEUE, ExpiryJobs.QUEUE).stream().map(JobAdmin::summarize))
+            problemsOf(BackfillJobs.QUEUE, ExpiryJobs.QUEUE).stream().map(this::summarize))
         .toList();
   }
 
@@ -58,12 +61,9 @@ public final class JobAdmin implements Jobs {
     for (long polls = 1; ; polls++) {
       boolean reporting = polls % POLLS_PER_REPORT == 0;
       JobSummary job = summarize(find(id), reporting ? problemsOf(JobRecords.QUEUE) : List.of());
-      if (job.finished()
-          || Thread.currentThread().isInterrupted()
-          || (reporting && !keepWaiting.test(job))) {
+      if (job.finished() || (reporting && !keepWaiting.test(job)) || !Wait.pause(POLL_INTERVAL)) {
         return job;
       }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
@@ -86,7 +86,7 @@ public final class JobAdmin implements Jobs {
         .orElseThrow(() -> new AdminException("There is no job '" + id + "'; see job:list."));
   }
 
-  private static JobSummary summarize(Problem problem) {
+  private JobSummary summarize(Problem problem) {
     JobMonitor.Report report = problem.report();
     return new JobSummary(
         problem.id(),
@@ -97,7 +97,7 @@ public final class JobAdmin implements Jobs {
         false,
         Progress.NONE,
         0,
-        Instant.now().minus(report.idle()),
+        clock.instant().minus(report.idle()),
         report.describe(""));
   }
 

@@ -21,6 +21,7 @@ import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.swap.SwapContext;
 import io.stillpoint.engine.table.swap.SwapJobs;
 import io.stillpoint.engine.table.swap.SwapPreconditions;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.Comparator;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
@@ -150,11 +150,7 @@ public final class SwapAdmin implements Swaps {
       Member member = record.member(table).orElseThrow();
       SwapSummary latest =
           translatingErrors(() -> new SwapReporter(context, monitor).summarize(record, member));
-      if (latest.isSettled() || !progress.test(latest)) {
-        return latest;
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      if (Thread.currentThread().isInterrupted()) {
+      if (latest.isSettled() || !progress.test(latest) || !Wait.pause(POLL_INTERVAL)) {
         return latest;
       }
     }
@@ -214,7 +210,7 @@ public final class SwapAdmin implements Swaps {
                 .filter(row -> row.instance().equals(member.target()))
                 .isPresent();
     return record.state() == State.CUT_OVER && record.members().stream().allMatch(returned)
-        ? record.withState(State.MOVING, "").settled()
+        ? record.withState(State.MOVING, "", context.now()).settled(context.now())
         : record;
   }
 
@@ -259,7 +255,7 @@ public final class SwapAdmin implements Swaps {
     SwapRecord current = validated;
     while (true) {
       try {
-        return context.records().update(current.withState(next, ""));
+        return context.records().update(current.withState(next, "", context.now()));
       } catch (StaleRevisionException e) {
         current =
             context

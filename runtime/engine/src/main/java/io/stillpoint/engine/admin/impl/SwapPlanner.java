@@ -64,7 +64,7 @@ final class SwapPlanner {
     }
     String id = UUID.randomUUID().toString();
     List<Member> members = List.copyOf(sources.keySet());
-    Instant now = Instant.now();
+    Instant now = context.now();
     record = new SwapRecord(id, account, members, State.MOVING, 0, now, now, "", "", 0);
   }
 
@@ -97,7 +97,7 @@ final class SwapPlanner {
             .toList());
     for (SwapRecord stuck :
         record.members().stream().flatMap(this::openSwaps).distinct().toList()) {
-      context.records().update(stuck.withState(State.ENDED, stuck.waitReason()));
+      context.records().update(stuck.withState(State.ENDED, stuck.waitReason(), context.now()));
     }
     return context.records().create(record);
   }

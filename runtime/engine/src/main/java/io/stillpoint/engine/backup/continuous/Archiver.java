@@ -1,12 +1,12 @@
 package io.stillpoint.engine.backup.continuous;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.BatchSizer;
@@ -38,14 +38,15 @@ final class Archiver implements TablePoller.Task {
   private Archive starting;
 
   private Expectation lastSeen;
-  private Deadline takeover;
-  private Deadline nextCopy = Deadline.after(Duration.ZERO);
+  private Countdown takeover;
+  private Countdown nextCopy;
 
   private record Observation(TableDefinition table, ArchiveCheckpoint checkpoint, LogHead head) {}
 
   Archiver(ArchiverContext context, TableDefinition table) {
     this.context = context;
     this.table = table;
+    this.nextCopy = context.clock().after(Duration.ZERO);
   }
 
   /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
@@ -68,7 +69,7 @@ final class Archiver implements TablePoller.Task {
     }
     if (!seen.checkpoint().expectation().equals(lastSeen)) {
       lastSeen = seen.checkpoint().expectation();
-      takeover = Deadline.after(TAKEOVER_DELAY);
+      takeover = context.clock().after(TAKEOVER_DELAY);
       starting = null;
     }
     String location = context.stores().settings().store().text();
@@ -168,14 +169,12 @@ final class Archiver implements TablePoller.Task {
     next.archive().publish(store);
     published = next.archive();
     if (rate > 0 && maxItems > 0) {
-      nextCopy = Deadline.after(Duration.ofSeconds(pass.copiedItems()).dividedBy(rate));
+      nextCopy = context.clock().after(Duration.ofSeconds(pass.copiedItems()).dividedBy(rate));
     }
     if (!pass.isCaughtUp()) {
       return Duration.ZERO;
     }
-    return state.archive().newest().isCopying()
-        ? Duration.ofNanos(nextCopy.remainingNanos())
-        : INTERVAL;
+    return state.archive().newest().isCopying() ? nextCopy.remaining() : INTERVAL;
   }
 
   private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {

@@ -3,7 +3,7 @@ package io.stillpoint.engine.backup.continuous;
 import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.changelog.ChangeLogs;
-import java.time.InstantSource;
+import io.stillpoint.engine.time.EngineClock;
 
 /**
  * What the archivers of one server share.
@@ -16,4 +16,4 @@ record ArchiverContext(
     NameRegistry registry,
     BackupStores stores,
     String server,
-    InstantSource clock) {}
+    EngineClock clock) {}

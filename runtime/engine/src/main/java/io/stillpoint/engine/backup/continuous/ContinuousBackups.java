@@ -8,20 +8,17 @@ import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +30,13 @@ import org.slf4j.LoggerFactory;
 public final class ContinuousBackups implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackups.class);
-  private static final long FIRST_CLEANUP_MINUTES = 5;
-  private static final long CLEANUP_INTERVAL_MINUTES = 60;
+  private static final Duration FIRST_CLEANUP = Duration.ofMinutes(5);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
 
   private final BackupStores stores;
   private final TablePoller<Archiver> poller;
-  private final ScheduledExecutorService cleaner =
-      Threads.scheduler("stillpoint-archive-cleanup", 1);
+  private final EngineClock clock;
+  private final Scheduler cleaner;
 
   /**
    * The state of one table's archive.
@@ -52,18 +49,17 @@ public final class ContinuousBackups implements AutoCloseable {
   public ContinuousBackups(
       BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
     this.stores = stores;
+    clock = backends.clock();
     ArchiverContext context =
-        new ArchiverContext(
-            logs, registry, stores, UUID.randomUUID().toString(), InstantSource.system());
+        new ArchiverContext(logs, registry, stores, UUID.randomUUID().toString(), clock);
     poller =
         new TablePoller<>(
             "archiver",
             backends,
             table -> ChangeLogSettings.of(table).hasRecovery(),
             table -> new Archiver(context, table));
-    Future<?> unused =
-        cleaner.scheduleWithFixedDelay(
-            this::clean, FIRST_CLEANUP_MINUTES, CLEANUP_INTERVAL_MINUTES, TimeUnit.MINUTES);
+    cleaner = new Scheduler(clock, "archive-cleanup", 1);
+    cleaner.repeat(this::clean, FIRST_CLEANUP, CLEANUP_INTERVAL);
   }
 
   /** Looks for tables whose setting has changed. Does not block. */
@@ -85,7 +81,7 @@ public final class ContinuousBackups implements AutoCloseable {
             .toList()) {
       try {
         Archive.load(store, folder)
-            .flatMap(archive -> archive.window(Instant.now()))
+            .flatMap(archive -> archive.window(clock.instant()))
             .ifPresent(windows::add);
       } catch (BackupException e) {
         // A damaged archive must not block its successors. The cleaner logs it.
@@ -115,11 +111,11 @@ public final class ContinuousBackups implements AutoCloseable {
 
   /** Returns the state of each table with point-in-time recovery. Does not block. */
   public List<Status> status() {
-    return poller.status().stream().map(ContinuousBackups::toStatus).toList();
+    return poller.status().stream().map(this::toStatus).toList();
   }
 
-  private static Status toStatus(TablePoller.Status<Archiver> archiver) {
-    Instant now = Instant.now();
+  private Status toStatus(TablePoller.Status<Archiver> archiver) {
+    Instant now = clock.instant();
     Instant latest =
         archiver
             .task()
@@ -137,7 +133,7 @@ public final class ContinuousBackups implements AutoCloseable {
               .flatMap(status -> status.task().published().stream())
               .map(Archive::folder)
               .collect(Collectors.toSet());
-      ArchiveCleaner.clean(stores.store(), active, Instant.now());
+      ArchiveCleaner.clean(stores.store(), active, clock.instant());
     } catch (RuntimeException e) {
       LOG.warn("Cannot delete expired archives; will retry: {}", e.toString());
     }
@@ -146,6 +142,6 @@ public final class ContinuousBackups implements AutoCloseable {
   @Override
   public void close() {
     poller.close();
-    cleaner.shutdownNow();
+    cleaner.close();
   }
 }

@@ -36,7 +36,12 @@ public final class AmazonManifests {
    * @param prefix the prefix that an export request named, or null
    */
   public static void write(
-      BackupStore store, String folder, Manifest manifest, String bucket, String prefix) {
+      BackupStore store,
+      String folder,
+      Manifest manifest,
+      String bucket,
+      String prefix,
+      Instant now) {
     BytesBuilder lines = new BytesBuilder();
     for (Manifest.DataFile file : manifest.files()) {
       String md5 = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(file.md5()));
@@ -61,7 +66,7 @@ public final class AmazonManifests {
             .member("version", "2020-06-30")
             .member("exportArn", info.arn())
             .member("startTime", info.created().toString())
-            .member("endTime", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString())
+            .member("endTime", now.truncatedTo(ChronoUnit.MILLIS).toString())
             .member("tableArn", info.tableArn())
             .member("tableId", info.table().id().toString())
             .member("exportTime", info.origin().time().truncatedTo(ChronoUnit.MILLIS).toString())

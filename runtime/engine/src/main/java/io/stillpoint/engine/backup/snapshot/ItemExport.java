@@ -3,6 +3,7 @@ package io.stillpoint.engine.backup.snapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.UUID;
@@ -126,10 +128,7 @@ public final class ItemExport {
     long dueMillis = snapshot.items() * 1000 / itemsPerSecond;
     long aheadMillis = dueMillis - snapshot.age().toMillis();
     while (aheadMillis > 0) {
-      try {
-        Thread.sleep(Math.min(aheadMillis, MAX_SLEEP_MILLIS));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+      if (!Wait.pause(Duration.ofMillis(Math.min(aheadMillis, MAX_SLEEP_MILLIS)))) {
         throw new CancellationException();
       }
       reportProgress();

@@ -14,11 +14,11 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Reads a table page by page, on any backend, <em>without</em> fixing an instant (CASS-1).
@@ -98,10 +98,9 @@ public final class LogicalCopy extends PagedSnapshot {
           }
           return new Page(new ArrayDeque<>(page.entries()), !page.more());
         } catch (StaleRevisionException | TransientException | ServiceException e) {
-          if (limit.hasPassed() || endReason() != null || Thread.currentThread().isInterrupted()) {
+          if (limit.hasPassed() || endReason() != null || !Wait.pause(BACKOFF.delay(retries))) {
             throw new SnapshotExpiredException(e.getMessage(), e);
           }
-          LockSupport.parkNanos(BACKOFF.delay(retries).toNanos());
         }
       }
     }

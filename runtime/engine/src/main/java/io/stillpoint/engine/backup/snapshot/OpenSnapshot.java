@@ -22,7 +22,7 @@ public final class OpenSnapshot implements AutoCloseable {
   private final boolean keyOrdered;
   private final Runnable onClosed;
 
-  private final Instant openedAt = Instant.now();
+  private final Instant openedAt;
   private final long startNanos = System.nanoTime();
   private volatile long items;
   private volatile String expiryReason;
@@ -35,7 +35,12 @@ public final class OpenSnapshot implements AutoCloseable {
    * @param onClosed called after each {@link #close}
    */
   public OpenSnapshot(
-      SnapshotEngine openedBy, TableSnapshot snapshot, boolean anyOrder, Runnable onClosed) {
+      SnapshotEngine openedBy,
+      TableSnapshot snapshot,
+      boolean anyOrder,
+      Instant openedAt,
+      Runnable onClosed) {
+    this.openedAt = openedAt;
 
     this.openedBy = openedBy;
     this.snapshot = snapshot;

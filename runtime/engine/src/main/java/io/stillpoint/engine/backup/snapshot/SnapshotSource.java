@@ -162,7 +162,9 @@ public final class SnapshotSource {
       String purpose,
       boolean anyOrder) {
     long id = ids.incrementAndGet();
-    OpenSnapshot snapshot = new OpenSnapshot(engine, opened, anyOrder, () -> open.remove(id));
+    OpenSnapshot snapshot =
+        new OpenSnapshot(
+            engine, opened, anyOrder, backends.clock().instant(), () -> open.remove(id));
     open.put(
         id,
         new Listed(

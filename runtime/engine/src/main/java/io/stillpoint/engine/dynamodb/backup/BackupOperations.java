@@ -86,7 +86,8 @@ public final class BackupOperations {
         (deadline, memory) -> {
           BackupJob job =
               service.startWriting(
-                  BackupJob.create(
+                  service
+                      .newJob(
                           Kind.BACKUP,
                           service.findSource(caller.account(), request.table(), deadline))
                       .with(Parameter.NAME, request.name()));
@@ -220,7 +221,7 @@ public final class BackupOperations {
                 + " does not match a secondary index of the source table and cannot be created during restore");
       }
     }
-    return BackupJob.create(Kind.RESTORE, table.with(RestoreSummary.SETTING, summary));
+    return service.newJob(Kind.RESTORE, table.with(RestoreSummary.SETTING, summary));
   }
 
   /**

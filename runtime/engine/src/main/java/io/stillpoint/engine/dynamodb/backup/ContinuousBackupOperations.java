@@ -23,6 +23,7 @@ import io.stillpoint.protocol.model.DescribeContinuousBackups;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.model.UpdateContinuousBackups;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -84,7 +84,7 @@ final class ContinuousBackupOperations {
         });
   }
 
-  private static TableDefinition apply(TableInfo table, UpdateContinuousBackups request) {
+  private TableDefinition apply(TableInfo table, UpdateContinuousBackups request) {
     if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
       throw new ServiceException(
           ErrorType.CONTINUOUS_BACKUPS_UNAVAILABLE,
@@ -96,7 +96,7 @@ final class ContinuousBackupOperations {
     ChangeLogSettings current = ChangeLogSettings.of(table.definition());
     ChangeLogSettings next =
         request.enabled()
-            ? current.withRecovery(request.days(), Instant.now())
+            ? current.withRecovery(request.days(), service.now())
             : current.withoutRecovery();
     return next.equals(current)
         ? table.definition()
@@ -125,10 +125,9 @@ final class ContinuousBackupOperations {
     try {
       while (true) {
         List<RecoveryWindow> windows = windowsOf(table);
-        if (!windows.isEmpty() || until.hasPassed()) {
+        if (!windows.isEmpty() || until.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
           return windows.stream().findFirst();
         }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     } catch (BackupException e) {
       // Nothing is restorable while the store fails. The health check reports the cause.
@@ -144,7 +143,7 @@ final class ContinuousBackupOperations {
     if (!ChangeLogSettings.of(table).hasRecovery()) {
       return;
     }
-    Instant requested = Instant.now();
+    Instant requested = service.now();
     Deadline until = Deadline.after(STORE_TIMEOUT);
     String problem = "";
     try {
@@ -153,7 +152,7 @@ final class ContinuousBackupOperations {
             .anyMatch(window -> window.latest().isAfter(requested))) {
           return;
         }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        Wait.pause(POLL_INTERVAL);
       }
     } catch (BackupException e) {
       problem = " " + ClientMessages.of(e);

@@ -80,7 +80,8 @@ final class TransferOperations {
         List.of(request.table()),
         (deadline, memory) -> {
           BackupJob job =
-              BackupJob.create(
+              service
+                  .newJob(
                       Kind.EXPORT, service.findSource(caller.account(), request.table(), deadline))
                   .with(Parameter.BUCKET, request.bucket())
                   .with(Parameter.PREFIX, request.prefix());
@@ -102,7 +103,8 @@ final class TransferOperations {
         List.of(request.table().table()),
         (deadline, memory) -> {
           BackupJob job =
-              BackupJob.create(Kind.IMPORT, tables.define(caller.account(), request.table(), null))
+              service
+                  .newJob(Kind.IMPORT, tables.define(caller.account(), request.table(), null))
                   .with(Parameter.BUCKET, request.bucket())
                   .with(Parameter.PREFIX, request.prefix())
                   .with(Parameter.FORMAT, request.format().encode());
@@ -143,7 +145,7 @@ final class TransferOperations {
                       other.kind() == job.kind()
                           && other.table().account().equals(account)
                           && token.equals(other.get(Parameter.TOKEN)))
-              .filter(other -> other.status().updated().plus(TOKEN_LIFETIME).isAfter(Instant.now()))
+              .filter(other -> other.status().updated().plus(TOKEN_LIFETIME).isAfter(service.now()))
               .findAny()
               .orElseGet(
                   () ->

@@ -19,6 +19,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -37,7 +38,6 @@ import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.model.TagChange;
 import io.stillpoint.protocol.model.UpdateTable;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
-import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ public final class TableOperations {
   private final NameRegistry registry;
   private final ControlPlane control;
   private final SettingsSource settings;
-  private final Clock clock;
+  private final EngineClock clock;
   private final TableFinder finder;
   private volatile Consumer<TableDefinition> deletionGuard = table -> {};
 
@@ -78,21 +78,12 @@ public final class TableOperations {
       @Reference TableDirectory tables,
       @Reference ControlPlane control,
       @Reference SettingsSource settings) {
-    this(backends, registry, tables, control, settings, Clock.systemUTC());
-  }
 
-  TableOperations(
-      BackendDirectory backends,
-      NameRegistry registry,
-      TableDirectory tables,
-      ControlPlane control,
-      SettingsSource settings,
-      Clock clock) {
     this.backends = backends;
     this.registry = registry;
     this.control = control;
     this.settings = settings;
-    this.clock = clock;
+    this.clock = backends.clock();
     this.finder = new TableFinder(registry, tables, control.lifecycle());
     defineUpdate("UpdateTable", (table, json) -> update(table, UpdateTable.from(json)));
     defineUpdate(

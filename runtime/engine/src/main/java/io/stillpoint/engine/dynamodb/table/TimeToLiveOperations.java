@@ -13,9 +13,9 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.DescribeTimeToLive;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Implements UpdateTimeToLive and DescribeTimeToLive, with the conventions of {@link
@@ -74,12 +74,11 @@ public record TimeToLiveOperations(TableOperations tables) {
 
   /** Waits briefly, because applications expect a new table to report ENABLED straight away. */
   private void awaitBackfill(String account, TableRef ref, Deadline deadline) {
-    Deadline end = Deadline.after(BACKFILL_WAIT);
     try {
-      do {
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      } while (!end.hasPassed()
-          && find(account, ref, deadline).filter(TimeToLive::backfilling).isPresent());
+      Wait.until(
+          Deadline.after(BACKFILL_WAIT),
+          POLL_INTERVAL,
+          () -> find(account, ref, deadline).filter(TimeToLive::backfilling).isEmpty());
     } catch (StorageException | ServiceException e) {
       // The setting is already stored, so the request must succeed.
     }

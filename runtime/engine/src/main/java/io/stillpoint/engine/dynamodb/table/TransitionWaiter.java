@@ -9,15 +9,15 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Delays the response to a table operation until its effect is complete, for {@code instantTables}.
  */
 record TransitionWaiter(TableFinder finder) {
-  private static final long POLL_NANOS = Duration.ofMillis(5).toNanos();
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /** The part of the deadline that is left for the response. */
   private static final long RESERVE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -32,8 +32,7 @@ record TransitionWaiter(TableFinder finder) {
     try {
       while (!isActive(current)
           && deadline.remainingNanos() > RESERVE_NANOS
-          && !Thread.currentThread().isInterrupted()) {
-        LockSupport.parkNanos(POLL_NANOS);
+          && Wait.pause(POLL_INTERVAL)) {
         Optional<TableInfo> found =
             finder.findWithPending(definition.account(), TableRef.of(table.name()), deadline);
         if (found.isEmpty() || !found.get().definition().id().equals(definition.id())) {

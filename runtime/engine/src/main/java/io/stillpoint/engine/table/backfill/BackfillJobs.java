@@ -7,9 +7,9 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Runs index backfills as jobs in the {@code index-build} queue.
@@ -30,15 +30,13 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
   private final JobRunner<BackfillJobHandler> runner;
 
   public BackfillJobs(
-      BackendDirectory backends,
-      TableDirectory tables,
-      NameRegistry registry,
-      ScheduledExecutorService executor,
-      Duration lease) {
+      BackendDirectory backends, TableDirectory tables, NameRegistry registry, Duration lease) {
+
     this.backends = backends;
     this.tables = tables;
 
-    this.runner = new JobRunner<>(registry, this, executor, lease);
+    this.runner =
+        new JobRunner<>(registry, this, new Scheduler(backends.clock(), "index-build", 2), lease);
   }
 
   /** Submits a backfill unless one is already queued or running. Does not block. */

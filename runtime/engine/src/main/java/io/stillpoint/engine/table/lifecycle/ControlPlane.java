@@ -14,19 +14,15 @@ import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
 import io.stillpoint.engine.table.ttl.ExpiryJobs;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.concurrent.Threads;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
@@ -59,17 +55,14 @@ public final class ControlPlane implements AutoCloseable {
 
   private final BackendDirectory backends;
   private final InstanceIdentities identities;
-  private final Clock clock;
-  private final ScheduledThreadPoolExecutor passExecutor =
-      Threads.scheduler("stillpoint-control", 1);
-  private final ScheduledThreadPoolExecutor workers =
-      Threads.scheduler("stillpoint-control-work", WORKER_THREADS);
+  private final EngineClock clock;
+  private final Scheduler passes;
+  private final Scheduler workers;
 
   /**
    * A separate pool, because measuring a table can take 30 seconds and must not delay other work.
    */
-  private final ScheduledThreadPoolExecutor sizeExecutor =
-      Threads.scheduler("stillpoint-measure", SIZE_THREADS);
+  private final Scheduler measurements;
 
   private final TableLifecycle lifecycle;
   private final BackfillJobs backfills;
@@ -85,9 +78,10 @@ public final class ControlPlane implements AutoCloseable {
   private final Set<String> recovered = ConcurrentHashMap.newKeySet();
 
   /**
-   * The next delayed pass, or null. This field and the next are guarded by {@link #passExecutor}.
+   * Cancels the next delayed pass, or is null. This field and the next are guarded by {@link
+   * #passes}.
    */
-  private Future<?> scheduledPass;
+  private Runnable cancelPass;
 
   private Instant scheduledAt = Instant.EPOCH;
 
@@ -100,8 +94,7 @@ public final class ControlPlane implements AutoCloseable {
         backends,
         registry,
         tables,
-        Clock.systemUTC(),
-        new TableLifecycle(backends, registry, tables, Clock.systemUTC()),
+        new TableLifecycle(backends, registry, tables),
         BackfillJobs.LEASE);
   }
 
@@ -109,31 +102,25 @@ public final class ControlPlane implements AutoCloseable {
       BackendDirectory backends,
       NameRegistry registry,
       TableDirectory tables,
-      Clock clock,
       TableLifecycle lifecycle,
       Duration lease) {
     this.backends = backends;
     this.identities = registry.identities();
-    this.clock = clock;
+    this.clock = backends.clock();
+    this.passes = new Scheduler(clock, "control", 1);
+    this.workers = new Scheduler(clock, "control-work", WORKER_THREADS);
+    this.measurements = new Scheduler(clock, "measure", SIZE_THREADS);
     this.lifecycle = lifecycle;
-    this.backfills =
-        new BackfillJobs(
-            backends, tables, registry, Threads.scheduler("stillpoint-index-build", 2), lease);
-    this.expiry = new ExpiryJobs(backends, tables, registry, clock, lease);
-    this.transitions = new TransitionScheduler(backends, tables, backfills, expiry, clock, workers);
-    this.changeLogs = new ChangeLogs(backends, tables, clock);
-    this.sizes = new TableSizes(backends, sizeExecutor);
+    this.backfills = new BackfillJobs(backends, tables, registry, lease);
+    this.expiry = new ExpiryJobs(backends, tables, registry, lease);
+    this.transitions = new TransitionScheduler(backends, tables, backfills, expiry, workers);
+    this.changeLogs = new ChangeLogs(backends, tables);
+    this.sizes = new TableSizes(backends, measurements);
     this.restores = new RestoreMonitor(backends, registry, tables);
     lifecycle.onDeferred(() -> wake("table"));
     lifecycle.onStored(transitions::watch);
     backends.services().addListener(listener);
-    // The future is not needed: the task logs its own failures.
-    Future<?> unused =
-        passExecutor.scheduleWithFixedDelay(
-            loggingFailures(this::requestFullPass),
-            FULL_PASS_INTERVAL.toMillis(),
-            FULL_PASS_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    passes.repeat(this::requestFullPass, FULL_PASS_INTERVAL, FULL_PASS_INTERVAL);
     wake("start");
   }
 
@@ -161,11 +148,10 @@ public final class ControlPlane implements AutoCloseable {
   @Override
   public void close() {
     backends.services().removeListener(listener);
-    passExecutor.shutdownNow();
-    workers.shutdownNow();
+    Scheduler.closeAll(List.of(passes, workers, measurements));
     lifecycle.close();
     transitions.close();
-    sizeExecutor.shutdownNow();
+
     changeLogs.close();
     restores.close();
     backfills.close();
@@ -190,8 +176,8 @@ public final class ControlPlane implements AutoCloseable {
 
   /** Returns when the next delayed pass is due, not counting periodic full passes. */
   public Optional<Instant> nextPass() {
-    synchronized (passExecutor) {
-      return scheduledPass == null ? Optional.empty() : Optional.of(scheduledAt);
+    synchronized (passes) {
+      return cancelPass == null ? Optional.empty() : Optional.of(scheduledAt);
     }
   }
 
@@ -203,7 +189,7 @@ public final class ControlPlane implements AutoCloseable {
   public void wake(String reason) {
     stats.recordWake(reason);
     if (passRequested.compareAndSet(false, true)) {
-      execute(passExecutor, this::runPass);
+      passes.schedule(this::runPass, Duration.ZERO);
     }
   }
 
@@ -214,7 +200,7 @@ public final class ControlPlane implements AutoCloseable {
   void requestFullPass() {
     recovered.clear();
     wake("timer");
-    execute(workers, this::refreshIdentities);
+    workers.schedule(this::refreshIdentities, Duration.ZERO);
   }
 
   private void refreshIdentities() {
@@ -245,10 +231,10 @@ public final class ControlPlane implements AutoCloseable {
       if (!instance.isServing()) {
         recovered.remove(name);
         if (!instance.admitted() && admitting.add(name)) {
-          execute(workers, () -> admit(name));
+          workers.schedule(() -> admit(name), Duration.ZERO);
         }
       } else if (recovered.add(name)) {
-        execute(workers, () -> recover(name));
+        workers.schedule(() -> recover(name), Duration.ZERO);
       }
     }
     resumeIntents();
@@ -262,7 +248,7 @@ public final class ControlPlane implements AutoCloseable {
         return;
       }
       identities.admit(lease, Deadline.after(TIMEOUT));
-      execute(workers, this::refreshIdentities);
+      workers.schedule(this::refreshIdentities, Duration.ZERO);
     } catch (ServiceException e) {
       // The home instance is unavailable. Its return triggers another pass.
       LOG.debug("Cannot admit instance '{}' yet: {}", instance, e.getMessage());
@@ -301,52 +287,24 @@ public final class ControlPlane implements AutoCloseable {
   /** Schedules a delayed pass. Only the earliest request is kept. */
   private void schedulePass(Duration delay) {
     Instant at = clock.instant().plus(delay);
-    synchronized (passExecutor) {
-      if (scheduledPass != null && !scheduledAt.isAfter(at)) {
+    synchronized (passes) {
+      if (cancelPass != null && !scheduledAt.isAfter(at)) {
         return;
       }
-      if (scheduledPass != null) {
-        scheduledPass.cancel(false);
+      if (cancelPass != null) {
+        cancelPass.run();
       }
       scheduledAt = at;
-      scheduledPass = schedule(delay, this::runScheduledPass);
+      cancelPass = passes.schedule(this::runScheduledPass, delay);
     }
   }
 
   private void runScheduledPass() {
-    synchronized (passExecutor) {
+    synchronized (passes) {
       // Clear first, so that this pass can schedule its successor.
-      scheduledPass = null;
+      cancelPass = null;
     }
     stats.recordWake("due");
     runPass();
-  }
-
-  private static void execute(ScheduledExecutorService executor, Runnable task) {
-    try {
-      executor.execute(loggingFailures(task));
-    } catch (RejectedExecutionException e) {
-      LOG.debug("The control plane has stopped");
-    }
-  }
-
-  private Future<?> schedule(Duration delay, Runnable task) {
-    try {
-      return passExecutor.schedule(
-          loggingFailures(task), Math.max(0, delay.toMillis()), TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("The control plane has stopped");
-      return null;
-    }
-  }
-
-  private static Runnable loggingFailures(Runnable task) {
-    return () -> {
-      try {
-        task.run();
-      } catch (RuntimeException e) {
-        LOG.error("A control plane task failed", e);
-      }
-    };
   }
 }

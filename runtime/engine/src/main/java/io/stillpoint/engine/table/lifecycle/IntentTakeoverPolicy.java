@@ -51,7 +51,7 @@ final class IntentTakeoverPolicy {
     if (localIntents.contains(intent.key()) || !registry.isShared()) {
       return Duration.ZERO;
     }
-    long now = System.nanoTime();
+    long now = registry.clock().nanoTime();
     long ageNanos = now - firstSeenNanos.computeIfAbsent(intent.key(), key -> now);
     Duration remainingDelay = takeoverDelay.minusNanos(ageNanos);
     return remainingDelay.isNegative() ? Duration.ZERO : remainingDelay;

@@ -34,7 +34,7 @@ final class IntentTracker {
   /** Keys of the intents that a thread of this server is working on. */
   private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
-  private final SlowWork<String> slow = new SlowWork<>();
+  private final SlowWork<String> slow;
 
   /** Why the poller's last attempt failed, by intent key. */
   private final Map<String, String> problems = new ConcurrentHashMap<>();
@@ -45,6 +45,7 @@ final class IntentTracker {
 
   IntentTracker(
       NameRegistry registry, StepListener<TableLifecycle.Step> onStep, Duration takeoverDelay) {
+    this.slow = new SlowWork<>(registry.clock());
     this.intents = new TableIntents(registry);
     this.takeover = new IntentTakeoverPolicy(registry, takeoverDelay);
     this.onStep = onStep;

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.lifecycle;
 
-import io.stillpoint.engine.backend.InstanceScheduler;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.InstanceScheduler;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +27,11 @@ final class SlowWork<K> implements AutoCloseable {
 
   private final Map<K, Duration> limits = new HashMap<>();
   private final Set<K> submitted = new HashSet<>();
-  private final InstanceScheduler threads = new InstanceScheduler("slow");
+  private final InstanceScheduler threads;
+
+  SlowWork(EngineClock clock) {
+    threads = new InstanceScheduler(clock, "slow");
+  }
 
   /** Records a failed attempt. If it was slow, the next one gets more time. */
   synchronized void recordFailure(K key, Attempt attempt) {

@@ -185,7 +185,7 @@ final class TableCreation {
       if (!intents.isActive(intent, defaultDeadline())) {
         throw e;
       }
-      return createTable(intent, System.currentTimeMillis(), deadline);
+      return createTable(intent, backends.clock().millis(), deadline);
     }
   }
 

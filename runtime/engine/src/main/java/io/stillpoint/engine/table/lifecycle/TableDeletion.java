@@ -20,9 +20,9 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle.Step;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +39,7 @@ final class TableDeletion {
   private final NameRegistry registry;
   private final TableDirectory tables;
   private final IntentTracker intents;
-  private final Clock clock;
+  private final EngineClock clock;
   private final TableLocator locator;
 
   /** Deletions that this server has validated and started, by account and table name. */
@@ -49,13 +49,12 @@ final class TableDeletion {
       BackendDirectory backends,
       NameRegistry registry,
       TableDirectory tables,
-      IntentTracker intents,
-      Clock clock) {
+      IntentTracker intents) {
     this.backends = backends;
     this.registry = registry;
     this.tables = tables;
     this.intents = intents;
-    this.clock = clock;
+    this.clock = backends.clock();
     locator = tables.locator();
   }
 

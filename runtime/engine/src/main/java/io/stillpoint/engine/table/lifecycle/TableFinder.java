@@ -11,6 +11,7 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntent.Kind;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
@@ -131,7 +132,7 @@ public final class TableFinder {
   }
 
   private Optional<TableInfo> findRegistered(String account, String name, Deadline deadline) {
-    Deadline expiry = Deadline.after(tables.maxRouteAge());
+    Countdown expiry = tables.newRouteExpiry();
     return tables
         .registrations()
         .find(account, name, deadline)

@@ -11,12 +11,12 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.TableChange;
 import io.stillpoint.support.hook.StepListener;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -65,16 +65,14 @@ public final class TableLifecycle {
 
   private final NameRegistry registry;
 
-  private final Clock clock;
+  private final EngineClock clock;
   private final IntentTracker intents;
   private final TableDeletion deletion;
   private final TableCreation creation;
   private final TableAlteration alteration;
 
-  public TableLifecycle(
-      BackendDirectory backends, NameRegistry registry, TableDirectory tables, Clock clock) {
-    this(
-        backends, registry, tables, clock, StepListener.none(), IntentTakeoverPolicy.DEFAULT_DELAY);
+  public TableLifecycle(BackendDirectory backends, NameRegistry registry, TableDirectory tables) {
+    this(backends, registry, tables, StepListener.none(), IntentTakeoverPolicy.DEFAULT_DELAY);
   }
 
   /**
@@ -87,14 +85,13 @@ public final class TableLifecycle {
       BackendDirectory backends,
       NameRegistry registry,
       TableDirectory tables,
-      Clock clock,
       StepListener<Step> onStep,
       Duration takeoverDelay) {
     this.registry = registry;
 
-    this.clock = clock;
+    this.clock = backends.clock();
     this.intents = new IntentTracker(registry, onStep, takeoverDelay);
-    this.deletion = new TableDeletion(backends, registry, tables, intents, clock);
+    this.deletion = new TableDeletion(backends, registry, tables, intents);
     this.creation = new TableCreation(backends, registry, intents, deletion);
     this.alteration = new TableAlteration(backends, registry, tables, intents);
   }

@@ -12,22 +12,19 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.ttl.ExpiryJobs;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,13 +42,13 @@ public final class TransitionScheduler {
   private final TableDirectory tables;
   private final BackfillJobs backfills;
   private final ExpiryJobs expiry;
-  private final Clock clock;
-  private final ScheduledExecutorService executor;
+  private final EngineClock clock;
+  private final Scheduler scheduler;
 
   /** Tables with a scheduled transition. Prevents repeated passes from queuing duplicates. */
   private final Set<TableKey> scheduled = ConcurrentHashMap.newKeySet();
 
-  private final SlowWork<TableKey> slow = new SlowWork<>();
+  private final SlowWork<TableKey> slow;
 
   private record TableKey(String instance, TableId table) {}
 
@@ -60,14 +57,14 @@ public final class TransitionScheduler {
       TableDirectory tables,
       BackfillJobs backfills,
       ExpiryJobs expiry,
-      Clock clock,
-      ScheduledExecutorService executor) {
+      Scheduler scheduler) {
     this.backends = backends;
     this.tables = tables;
     this.backfills = backfills;
     this.expiry = expiry;
-    this.clock = clock;
-    this.executor = executor;
+    this.clock = backends.clock();
+    this.scheduler = scheduler;
+    this.slow = new SlowWork<>(clock);
   }
 
   /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
@@ -115,23 +112,14 @@ public final class TransitionScheduler {
     if (!scheduled.add(key)) {
       return;
     }
-    try {
-      // The future is not needed: the task handles its own failures.
-      Future<?> unused =
-          executor.schedule(
-              () -> {
-                scheduled.remove(key);
-                if (!slow.submit(instance, key, attempt -> runTransition(key, attempt))) {
-                  runTransition(key, Attempt.of(TIMEOUT));
-                }
-              },
-              Math.max(0, delay.toMillis()),
-              TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug(
-          "The control plane has stopped; the transition of table {} resumes after a restart",
-          table);
-    }
+    scheduler.schedule(
+        () -> {
+          scheduled.remove(key);
+          if (!slow.submit(instance, key, attempt -> runTransition(key, attempt))) {
+            runTransition(key, Attempt.of(TIMEOUT));
+          }
+        },
+        delay);
   }
 
   private void runTransition(TableKey key, Attempt attempt) {

@@ -8,12 +8,10 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.concurrent.Threads;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,36 +35,37 @@ public final class RestoreMonitor implements AutoCloseable {
   private final AtomicBoolean woken = new AtomicBoolean();
 
   /** Separate threads, so that an unresponsive instance does not delay the routes. */
-  private final ScheduledExecutorService routes = Threads.scheduler("stillpoint-routes", 1);
+  private final Scheduler routes;
 
-  private final ScheduledExecutorService audits = Threads.scheduler("stillpoint-audit", 1);
+  private final Scheduler audits;
 
   /** Starts the monitor without accessing a database. */
   public RestoreMonitor(BackendDirectory backends, NameRegistry registry, TableDirectory tables) {
     this.backends = backends;
     this.registry = registry;
     this.tables = tables;
-    long age = tables.maxRouteAge().toNanos();
-    repeat(routes, tables::revalidateAll, age / REFRESHES_PER_ROUTE_AGE);
+    routes = new Scheduler(backends.clock(), "routes", 1);
+    audits = new Scheduler(backends.clock(), "audit", 1);
+    Duration age = tables.maxRouteAge();
+    repeat(routes, tables::revalidateAll, age.dividedBy(REFRESHES_PER_ROUTE_AGE));
     repeat(audits, this::audit, age);
   }
 
   /** Runs a task periodically, measuring from its start. Missed runs are not made up. */
-  private static void repeat(ScheduledExecutorService executor, Runnable task, long nanos) {
-    schedule(
-        executor,
+  private static void repeat(Scheduler scheduler, Runnable task, Duration interval) {
+    scheduler.schedule(
         () -> {
-          repeat(executor, task, nanos);
-          task.run();
+          repeat(scheduler, task, interval);
+          runUnlessUnavailable(task);
         },
-        nanos);
+        interval);
   }
 
   /** Requests a comparison because an instance has changed. Does not block. */
   public void wake() {
     if (woken.compareAndSet(false, true)) {
-      schedule(routes, tables::revalidateAll, 0);
-      schedule(audits, this::audit, 0);
+      routes.schedule(() -> runUnlessUnavailable(tables::revalidateAll), Duration.ZERO);
+      audits.schedule(() -> runUnlessUnavailable(this::audit), Duration.ZERO);
     }
   }
 
@@ -119,28 +118,16 @@ public final class RestoreMonitor implements AutoCloseable {
             .anyMatch(instance -> instance.isServing() && !instance.properties().durable());
   }
 
-  private static void schedule(ScheduledExecutorService executor, Runnable task, long nanos) {
-    try {
-      Future<?> unused =
-          executor.schedule(() -> runLoggingFailures(task), nanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("The restore monitor has stopped");
-    }
-  }
-
-  private static void runLoggingFailures(Runnable task) {
+  private static void runUnlessUnavailable(Runnable task) {
     try {
       task.run();
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot compare the tables with the name registry: {}", e.getMessage());
-    } catch (RuntimeException e) {
-      LOG.error("Unexpected failure while comparing the tables with the name registry", e);
     }
   }
 
   @Override
   public void close() {
-    routes.shutdownNow();
-    audits.shutdownNow();
+    Scheduler.closeAll(List.of(routes, audits));
   }
 }

@@ -11,8 +11,8 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Pauses writes, replicates the last dirty keys and makes the target serve the table.
@@ -76,8 +76,7 @@ final class Cutover {
         table.waitReason =
             "The table is written to faster than changes can be replicated. Writes are paused"
                 + " repeatedly until the target catches up.";
-        LockSupport.parkNanos(
-            WRITE_WINDOW.toNanos() >> Math.min(MAX_WINDOW_HALVINGS, throttlingPauses++));
+        Wait.pause(WRITE_WINDOW.dividedBy(1L << Math.min(MAX_WINDOW_HALVINGS, throttlingPauses++)));
       }
     } while (result == Result.KEYS_REMAIN && !until.hasPassed());
     if (result == Result.COMMITTED) {
@@ -153,7 +152,7 @@ final class Cutover {
     long scanOrderSince =
         table.sourceData().scansLike(table.targetData())
             ? source.definition().lineage().scanOrderSince()
-            : System.currentTimeMillis();
+            : table.context.now().toEpochMilli();
     // The floor of the change log may have risen since the target was created.
     ChangeLogSettings log = source.definition().setting(ChangeLogSettings.SETTING).orElse(null);
     TableDefinition stamped =

@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.support.hook.StepListener;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -51,5 +52,9 @@ public record SwapContext(
         locator().alter(copy, copy.definition().withSwap(swap), defaultDeadline());
     tables.update(altered.stored(), altered.instance());
     return altered;
+  }
+
+  public Instant now() {
+    return backends.clock().instant();
   }
 }

@@ -2,20 +2,20 @@ package io.stillpoint.engine.table.swap;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class SwapJobHandler implements JobHandler {
   private Bytes position;
 
   /** When other servers' routes from before the last cutover have expired; null until needed. */
-  private Deadline routesExpired;
+  private Countdown routesExpired;
 
   /** Creates the handler for the swap record with the given key. */
   SwapJobHandler(SwapContext context, String key, Bytes position, Runnable onClose) {
@@ -70,7 +70,7 @@ final class SwapJobHandler implements JobHandler {
       LOG.debug("Repeating a step of the swap of {}: {}", key, e.getMessage());
       movers.clear();
       // Pace the retries: a backend may keep rejecting the revision that it reports.
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      Wait.pause(RETRY_DELAY);
       return new Step.More(position);
     }
   }
@@ -116,13 +116,13 @@ final class SwapJobHandler implements JobHandler {
     if (record.state() == State.FINISHING && context.registry().isShared()) {
       // Once the swap has ended, no server may have a route that a restored old copy would accept.
       if (routesExpired == null) {
-        routesExpired = Deadline.after(context.tables().maxRouteAge());
+        routesExpired = context.tables().newRouteExpiry();
       }
       if (!routesExpired.hasPassed()) {
-        return new Step.Queued(Duration.ofNanos(routesExpired.remainingNanos()));
+        return new Step.Queued(routesExpired.remaining());
       }
     }
-    SwapRecord settled = context.records().update(record.settled());
+    SwapRecord settled = context.records().update(record.settled(context.now()));
     LOG.info("The swap of {} is {}. {}", key, settled.state(), settled.problem());
     SwapStep step = settled.state() == State.ENDED ? SwapStep.ENDED : SwapStep.RECORDED;
     record

@@ -7,14 +7,9 @@ import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,17 +34,15 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
   private static final Duration RETENTION = Duration.ofDays(1);
 
   private final SwapContext context;
-  private final ScheduledExecutorService executor = Threads.scheduler("stillpoint-swap", THREADS);
+  private final Scheduler scheduler;
   private final JobRunner<SwapJobHandler> runner;
-  private final Future<?> polling;
 
   public SwapJobs(SwapContext context, Duration lease) {
     this.context = context;
 
-    runner = new JobRunner<>(context.registry(), this, executor, lease);
-    polling =
-        executor.scheduleWithFixedDelay(
-            this::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    scheduler = new Scheduler(context.backends().clock(), "swap", THREADS);
+    runner = new JobRunner<>(context.registry(), this, scheduler, lease);
+    scheduler.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
   /** Submits a job for the swap unless one is already queued or running. Does not block. */
@@ -58,11 +51,7 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
   }
 
   private void pollSoon() {
-    try {
-      executor.execute(this::poll);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("The swap jobs have stopped");
-    }
+    scheduler.schedule(this::poll, Duration.ZERO);
   }
 
   private void poll() {
@@ -71,15 +60,12 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
         if (!record.state().isSettled()) {
           submit(record);
         } else if (record.state() == State.ENDED
-            && record.changedAt().plus(RETENTION).isBefore(Instant.now())) {
+            && record.changedAt().plus(RETENTION).isBefore(context.now())) {
           context.records().delete(record);
         }
       }
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot poll the swap records; will retry: {}", e.getMessage());
-    } catch (RuntimeException e) {
-      // An uncaught exception would silently cancel the periodic task.
-      LOG.error("Unexpected failure while polling the swap records", e);
     }
   }
 
@@ -100,7 +86,7 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
 
   @Override
   public void close() {
-    polling.cancel(false);
+
     runner.close();
   }
 }

@@ -18,7 +18,6 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -112,7 +111,7 @@ public final class SwapPreconditions {
   public List<String> checkColocation(SwapRecord record, List<SwapRecord> simultaneous) {
     Set<TableId> members = record.members().stream().map(Member::table).collect(Collectors.toSet());
     Set<TableId> related =
-        new TransactionAffinity(context.registry(), InstantSource.system())
+        new TransactionAffinity(context.registry(), context.backends().clock())
             .relatedTables(members, defaultDeadline());
     related.removeAll(members);
     simultaneous.stream()

@@ -26,7 +26,6 @@ import io.stillpoint.engine.table.swap.SwapTransitions.Target;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.protocol.error.ServiceException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 
@@ -204,7 +203,7 @@ final class SwappedTable {
    */
   void abort(String reason) {
     if (record.state() == State.MOVING) {
-      record = record.withState(State.ABORTING, reason);
+      record = record.withState(State.ABORTING, reason, context.now());
     } else {
       waitReason = reason;
     }
@@ -238,7 +237,7 @@ final class SwappedTable {
             source.stored().revision(),
             source.instance());
     try (Lease<StorageEngine> lease = context.backends().lease(source.instance())) {
-      return new Sequencer(InstantSource.system())
+      return new Sequencer(context.backends().clock())
           .catchUp(new ChangeLog(writable, lease.service(), TableData::defaultDeadline), until);
     }
   }

@@ -38,7 +38,8 @@ final class TargetProvisioner {
   static Optional<LocatedTable> create(SwappedTable table) {
     for (int ahead = 0; ahead <= MAX_CENTURIES_AHEAD; ahead++) {
       try {
-        return Optional.of(create(table, System.currentTimeMillis() + ahead * CENTURY_MILLIS));
+        return Optional.of(
+            create(table, table.context.now().toEpochMilli() + ahead * CENTURY_MILLIS));
       } catch (TableInUseException e) {
         // Either the name or the revision is taken.
       }

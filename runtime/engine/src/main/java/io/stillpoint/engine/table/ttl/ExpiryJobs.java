@@ -1,10 +1,8 @@
 package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.api.coordination.Job;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.InstanceScheduler;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -12,11 +10,14 @@ import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.InstanceScheduler;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -36,10 +37,10 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
-  private final InstantSource clock;
+  private final EngineClock clock;
   private final TableAccess access;
   private final ItemWriter writer;
-  private final InstanceScheduler scheduler = new InstanceScheduler("ttl");
+  private final InstanceScheduler scheduler;
   private final JobRunner<ExpiryJobHandler> runner;
 
   /**
@@ -49,7 +50,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
       Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-ttl-write"));
 
   /** Jobs that ended recently. An orphaned table would otherwise get a new job in every pass. */
-  private final Map<ExpiryTarget, Deadline> ended = new ConcurrentHashMap<>();
+  private final Map<ExpiryTarget, Countdown> ended = new ConcurrentHashMap<>();
 
   /**
    * Starts claiming jobs.
@@ -57,23 +58,21 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
    * @param lease how long an unresponsive server keeps a job
    */
   public ExpiryJobs(
-      BackendDirectory backends,
-      TableDirectory tables,
-      NameRegistry registry,
-      InstantSource clock,
-      Duration lease) {
+      BackendDirectory backends, TableDirectory tables, NameRegistry registry, Duration lease) {
+
     this.backends = backends;
     this.tables = tables;
-    this.clock = clock;
+    this.clock = backends.clock();
+    this.scheduler = new InstanceScheduler(clock, "ttl");
     this.access = new TableAccess(backends, tables, workers);
     this.writer = new ItemWriter(access, new WriteCommitter(access.workers()));
-    this.runner = new JobRunner<>(registry, this, Threads.scheduler("stillpoint-ttl", 2), lease);
+    this.runner = new JobRunner<>(registry, this, new Scheduler(clock, "ttl", 2), lease);
   }
 
   /** Submits a table's job unless it is already queued or running. Does not block. */
   public void start(TableDefinition table, TimeToLive ttl) {
     ExpiryTarget target = new ExpiryTarget(table.account(), table.name(), table.id(), ttl.space());
-    ended.values().removeIf(Deadline::hasPassed);
+    ended.values().removeIf(Countdown::hasPassed);
     if (!ended.containsKey(target)) {
       runner.submit("ttl/" + table.id() + "/" + ttl.space(), target.encode());
     }
@@ -103,7 +102,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
         target,
         new ExpirySweep(access, writer, backends.batchSizers(), target, clock, job.progress()),
         scheduler,
-        () -> ended.put(target, Deadline.after(RESTART_DELAY)));
+        () -> ended.put(target, clock.after(RESTART_DELAY)));
   }
 
   /** Releases this server's jobs to other servers. Blocks for a few seconds at most. */

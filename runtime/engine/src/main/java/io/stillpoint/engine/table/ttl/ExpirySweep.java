@@ -15,6 +15,8 @@ import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.item.write.ExpireAction;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableDefinition;
@@ -24,7 +26,6 @@ import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -62,14 +63,14 @@ final class ExpirySweep {
   private final BatchSizers sizers;
   private final ExpiryTarget target;
   private final TableRef ref;
-  private final InstantSource clock;
+  private final EngineClock clock;
   private final Deque<KeyRange.OfPartition> remaining = new ArrayDeque<>();
   private boolean passFailed;
   private volatile Bytes position;
   private volatile String problem = "";
   private int idlePasses;
   private long recentFrom;
-  private Deadline historyDue = Deadline.after(Duration.ZERO);
+  private Countdown historyDue;
 
   /** The range of older times whose reads postpone {@link #historyDue}, or null. */
   private SortRange history;
@@ -79,7 +80,7 @@ final class ExpirySweep {
       ItemWriter writer,
       BatchSizers sizers,
       ExpiryTarget target,
-      InstantSource clock,
+      EngineClock clock,
       Bytes position) {
     this.sizers = sizers;
     this.position = position;
@@ -88,6 +89,7 @@ final class ExpirySweep {
     this.target = target;
     this.ref = TableRef.of(target.name());
     this.clock = clock;
+    this.historyDue = clock.after(Duration.ZERO);
     this.recentFrom = clock.instant().minus(Duration.ofHours(1)).getEpochSecond();
   }
 
@@ -119,11 +121,8 @@ final class ExpirySweep {
     long start = System.nanoTime();
     List<Entry> batch = limitBySize(read(range, reads, Math.min(reads.size(), deletes.size())));
     if (range.sorts().equals(history)) {
-      historyDue =
-          Deadline.after(
-              Duration.ofNanos(
-                  Math.max(0, historyDue.remainingNanos())
-                      + HISTORY_PAUSE_FACTOR * (System.nanoTime() - start)));
+      long pauseNanos = HISTORY_PAUSE_FACTOR * (System.nanoTime() - start);
+      historyDue = clock.after(historyDue.remaining().plusNanos(pauseNanos));
     }
     if (!batch.isEmpty()) {
       deletes.run(batch.size(), () -> expire(table.key(), batch, now));

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,12 +28,12 @@ class PollerAdminTest {
       engine.create(CREATE);
       engine.awaitStatus("Music", "ACTIVE");
       assertEquals(List.of(), poller.status().operations());
-      TestEngine.await("the poller is idle", () -> poller.status().state().equals("IDLE"));
+      await("the poller is idle", () -> poller.status().state().equals("IDLE"));
 
       engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
       engine.delete("Music");
       PollerStatus status =
-          TestEngine.await(
+          await(
               "the next pass is scheduled",
               () -> poller.status().nextWake().isPresent() ? poller.status() : null);
       PollerStatus.Operation deletion = status.operations().get(0);
@@ -52,7 +53,7 @@ class PollerAdminTest {
 
       long before = status.passes();
       poller.wake();
-      TestEngine.await("a pass follows the wake-up", () -> poller.status().passes() > before);
+      await("a pass follows the wake-up", () -> poller.status().passes() > before);
       assertEquals(1, poller.status().wakes().get("operator"));
     }
   }

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,7 +48,7 @@ class TableAdminTest {
       assertTrue(misplaced.getMessage().contains("'far', which is not running. Running: 'local'."));
 
       engine.add("far", far.storage(), far.coordination());
-      TestEngine.await(
+      await(
           "the far instance serves",
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
       Tables tables =
@@ -104,7 +105,7 @@ class TableAdminTest {
       Tables tables =
           new TableAdmin(
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
-      TestEngine.await(
+      await(
           "the tables are active and measured",
           () ->
               tables.list().stream()
@@ -177,7 +178,7 @@ class TableAdminTest {
     Map<String, Object> properties = TestEngine.properties("far");
     properties.put(BackendProperties.DURABLE, false);
     engine.backends.services().addStorage(fresh.storage(), properties);
-    TestEngine.await(
+    await(
         "the far instance serves",
         () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
   }
@@ -192,7 +193,7 @@ class TableAdminTest {
       engine.awaitStatus("FarAway", "ACTIVE");
 
       restartInMemory(engine, first, second);
-      TestEngine.await("the name is free", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
+      await("the name is free", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
     }
@@ -221,7 +222,7 @@ class TableAdminTest {
     foreign.storage().join("another-cluster", TestEngine.deadline());
     try (TestEngine engine = TestEngine.on(backend)) {
       engine.add("stray", foreign.storage(), foreign.coordination());
-      TestEngine.await(
+      await(
           "the foreign instance is rejected",
           () ->
               engine.backends.instances().stream()

@@ -38,6 +38,7 @@ import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.KeyAttribute;
@@ -54,7 +55,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,7 +94,8 @@ class ArchiverTest {
           .with(ChangeLogSettings.SETTING, new ChangeLogSettings(List.of(), 1, 2, 0));
 
   private final TestBackend backend = TestBackend.inMemory();
-  private final BackendDirectory backends = new BackendDirectory(true);
+  private final TestClock clock = new TestClock();
+  private final BackendDirectory backends = new BackendDirectory(true, clock);
   private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
   private final TableDirectory tables = new TableDirectory(backends, registry);
   private final ItemWriter writer =
@@ -102,9 +103,8 @@ class ArchiverTest {
           new TableAccess(backends, tables, ForkJoinPool.commonPool()),
           new WriteCommitter(ForkJoinPool.commonPool()));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
-  private Duration clockOffset = Duration.ZERO;
-  private final InstantSource clock = () -> Instant.now().plus(clockOffset);
-  private final ChangeLogs logs = new ChangeLogs(backends, tables, clock);
+
+  private final ChangeLogs logs = new ChangeLogs(backends, tables);
   @TempDir private Path folder;
   private BackupStores stores;
   private Archiver archiver;
@@ -114,7 +114,7 @@ class ArchiverTest {
 
   @BeforeEach
   void start() {
-    logs.close(); // Only the archiver sequences.
+    // Only the archiver sequences.
     backends
         .services()
         .addStorage(
@@ -137,8 +137,10 @@ class ArchiverTest {
                     TABLE.spaces(),
                     TableDocument.encode(TABLE)),
                 TableData.defaultDeadline());
-    tables.cache(LocatedTable.of("local", stored), Deadline.after(Duration.ofDays(1)));
+    tables.cache(LocatedTable.of("local", stored), clock.after(Duration.ofDays(365)));
     stores = BackupStores.of(folder, Map.of(), null);
+    // The tests run each pass themselves.
+    logs.close();
     archiver = new Archiver(new ArchiverContext(logs, registry, stores, "server", clock), TABLE);
   }
 
@@ -177,7 +179,7 @@ class ArchiverTest {
     write(1, "new");
     write(2, null);
     archive();
-    clockOffset = Duration.ofHours(25);
+    clock.advance(Duration.ofHours(25));
     do {
       archive();
     } while (logs.withLog(TABLE, logs.sequencer()::trim));
@@ -211,7 +213,7 @@ class ArchiverTest {
   void keepsRecoveryPeriodAndDeletesOlderFiles() {
     List<Point> days = new ArrayList<>();
     for (int day = 0; day < 7; day++) {
-      clockOffset = Duration.ofHours(25L * day);
+      clock.advance(Duration.ofHours(25));
       archive();
       for (int key = day; key < day + 3; key++) {
         write(key, key == day ? null : "day " + day);
@@ -229,7 +231,7 @@ class ArchiverTest {
                 day ->
                     archive.window(clock.instant()).orElseThrow().contains(day.archive().latest()))
             .toList());
-    clockOffset = clockOffset.plusDays(4);
+    clock.advance(Duration.ofDays(4));
     ArchiveCleaner.clean(stores.store(), Set.of(archive.folder()), clock.instant());
     assertRestores(days.get(6));
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());

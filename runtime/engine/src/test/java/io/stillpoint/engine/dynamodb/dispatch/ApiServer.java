@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
+
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.EngineService;
@@ -25,7 +27,7 @@ final class ApiServer implements AutoCloseable {
   ApiServer(TestBackend home, CoordinationStore store, StorageEngine far) {
     engine = TestEngine.sharing(home.storage(), store, step -> {}, TestEngine.TAKEOVER_DELAY);
     engine.add("far", far, store);
-    TestEngine.await(
+    await(
         "both instances serve",
         () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
@@ -71,7 +73,7 @@ final class ApiServer implements AutoCloseable {
 
   /** Waits until a table and its indexes are ACTIVE. */
   void awaitActive(String table) {
-    TestEngine.await(table + " is ACTIVE", () -> !describe(table).matches(".*Status':'\\w+ING'.*"));
+    await(table + " is ACTIVE", () -> !describe(table).matches(".*Status':'\\w+ING'.*"));
   }
 
   @Override

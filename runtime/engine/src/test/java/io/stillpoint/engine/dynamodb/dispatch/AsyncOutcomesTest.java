@@ -1,13 +1,11 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
-import static io.stillpoint.engine.dynamodb.dispatch.OutcomesTest.await;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.CommitOutcome;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.request.Request;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,18 +138,9 @@ class AsyncOutcomesTest {
         };
     CompletableFuture<Response> put = sendAsync(server, "PutItem", PUT);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(server::close);
-    awaitCondition(
-        "requests are rejected", () -> sendAsync(server, "GetItem", GET).join().status() == 503);
+    await("requests are rejected", () -> sendAsync(server, "GetItem", GET).join().status() == 503);
     release.countDown();
     closed.get(10, TimeUnit.SECONDS);
     assertEquals(200, status(put));
-  }
-
-  private static void awaitCondition(String what, BooleanSupplier condition) {
-    Deadline deadline = Deadline.after(Duration.ofSeconds(10));
-    while (!condition.getAsBoolean()) {
-      assertTrue(!deadline.hasPassed(), () -> "not within 10 s: " + what);
-      Thread.onSpinWait();
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,7 +29,6 @@ import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
-import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -220,8 +220,8 @@ class ChangeLogTest {
           }
         };
     assertEquals(1_000, crossed.get());
-    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables, InstantSource.system())) {
-      TestEngine.await(
+    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables)) {
+      server.clock.advanceUntil(
           "[DDB-6/poll-cost] a poll crosses no deleted entry",
           () -> !logs.lags().isEmpty() && crossed.get() == 0);
     }
@@ -306,8 +306,7 @@ class ChangeLogTest {
           for (int i = 0; i < 3; i++) {
             readers.add(new FutureTask<>(() -> sequencer.catchUp(log, deadline())));
             Thread reader = Threads.start("reader", readers.get(i));
-            TestEngine.await(
-                "the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
+            await("the reader waits", () -> reader.getState() == Thread.State.TIMED_WAITING);
           }
         });
     sequencer.catchUp(log, deadline());

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,9 +12,10 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.support.concurrent.Wait;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,7 +65,7 @@ class MetadataOutageTest {
     while (fault == Fault.HANGS
         && !deadline.hasPassed()
         && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(1_000_000);
+      Wait.pause(Duration.ofMillis(1));
     }
     if (fault != null) {
       throw new TransientException("the store failed in " + method);
@@ -125,9 +127,9 @@ class MetadataOutageTest {
       server.create("Near");
       assertTrue(server.service.isReady());
       fault = Fault.REFUSES;
-      TestEngine.await("the server is not ready", () -> !server.service.isReady());
+      await("the server is not ready", () -> !server.service.isReady());
       fault = null;
-      TestEngine.await("the server is ready again", server.service::isReady);
+      await("the server is ready again", server.service::isReady);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -478,14 +479,6 @@ class OutcomesTest {
       assertEquals(0, small.backends.bulkhead(Server.INSTANCE).inFlight());
     } finally {
       small.close();
-    }
-  }
-
-  static void await(CountDownLatch latch) {
-    try {
-      assertTrue(latch.await(10, TimeUnit.SECONDS), "the latch was not released within 10 s");
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
     }
   }
 }

@@ -13,6 +13,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -36,7 +37,8 @@ import java.util.Map;
 final class Server implements AutoCloseable {
   static final String INSTANCE = "local";
 
-  final BackendDirectory backends = new BackendDirectory(true);
+  final TestClock clock = new TestClock();
+  final BackendDirectory backends = new BackendDirectory(true, clock);
   final TableDirectory tables =
       new TableDirectory(backends, NameRegistry.on(backends, () -> INSTANCE));
   final StorageEngine storage;
@@ -115,7 +117,7 @@ final class Server implements AutoCloseable {
 
   /** Routes requests to a table, since this server has no name registry. */
   void route(StoredTable table, String instance) {
-    tables.cache(LocatedTable.of(instance, table), Deadline.after(Duration.ofDays(1)));
+    tables.cache(LocatedTable.of(instance, table), clock.after(Duration.ofDays(1)));
   }
 
   EngineAssembly engine() {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,11 +14,11 @@ import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -70,7 +71,7 @@ class SlowTableOperationsTest {
       if (deadline.hasPassed()) {
         throw new TransientException("timed out");
       }
-      LockSupport.parkNanos(1_000_000);
+      Wait.pause(Duration.ofMillis(1));
     }
   }
 
@@ -119,8 +120,7 @@ class SlowTableOperationsTest {
           .forEach(table -> other.engine.awaitStatus(table, "ACTIVE"));
       assertContains(other.describe("FarUpdated"), "byG");
       assertContains(other.client.ok("DescribeTimeToLive", "{'TableName':'FarExpiring'}"), "'t'");
-      TestEngine.await(
-          "the table is deleted", () -> !other.client.ok("ListTables", "{}").contains("Deleted"));
+      await("the table is deleted", () -> !other.client.ok("ListTables", "{}").contains("Deleted"));
     }
   }
 
@@ -152,7 +152,7 @@ class SlowTableOperationsTest {
     try (TestEngine restarted = TestEngine.on(home)) {
       assertEquals("{\"TableNames\":[\"FarCreated\",\"FarUpdated\"]}", restarted.list("{}"));
       assertEquals("CREATING", TestEngine.text(restarted.describe("FarCreated"), "TableStatus"));
-      TestEngine.await(
+      await(
           "the operator is told what the operations wait for",
           () ->
               restarted.control.lifecycle().activeIntents(TestEngine.deadline()).stream()

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -107,16 +108,6 @@ class SuspendedRequestsTest {
   private static int drain(Server server, Deadline deadline) {
     try {
       return server.backends.suspensions().drain(Server.INSTANCE, deadline);
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      if (!latch.await(20, TimeUnit.SECONDS)) {
-        throw new AssertionError("the test did not release the commit within 20 s");
-      }
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

@@ -1,10 +1,10 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
@@ -15,14 +15,11 @@ import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,14 +86,6 @@ class WholeEngineTest {
     control.close();
     backends.close();
     sqlite.close();
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    Deadline deadline = Deadline.after(Duration.ofSeconds(30));
-    while (!condition.getAsBoolean()) {
-      assertTrue(!deadline.hasPassed(), "timed out after 30 s waiting until " + what);
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   private void awaitActive() {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -128,12 +129,12 @@ class WriteCombiningTest {
             put(0),
             (real, batch, deadline) -> {
               committing.countDown();
-              OutcomesTest.await(release);
+              await(release);
               return new CommitOutcome.Transient("the disk is full");
             },
             ADD,
             deleteIf(0));
-    OutcomesTest.await(committing);
+    await(committing);
     boolean early = responses.stream().anyMatch(CompletableFuture::isDone);
     release.countDown();
     assertFalse(early, "[DDB-12/combined-wait]");
@@ -288,7 +289,7 @@ class WriteCombiningTest {
     List<Deadline> deadlines = new CopyOnWriteArrayList<>();
     storage.onCommit =
         (real, batch, deadline) -> {
-          OutcomesTest.await(release);
+          await(release);
           deadlines.add(deadline);
           return Commits.commit(real, batch, deadline);
         };
@@ -319,7 +320,7 @@ class WriteCombiningTest {
     CountDownLatch release = new CountDownLatch(1);
     storage.onCommit =
         (real, batch, deadline) -> {
-          OutcomesTest.await(release);
+          await(release);
           return Commits.commit(real, batch, deadline);
         };
     put(writer, 1, deadline());
@@ -478,11 +479,11 @@ class WriteCombiningTest {
         (real, batch, deadline) -> {
           storage.onCommit = later;
           held.countDown();
-          OutcomesTest.await(release);
+          await(release);
           return Commits.commit(real, batch, deadline);
         };
     var unused = send(server, first);
-    OutcomesTest.await(held);
+    await(held);
     return release;
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.dynamodb.table;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -70,7 +71,7 @@ class TableOperationsTest {
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found",
         () -> engine.tables.reopen(open, TestEngine.deadline()));
-    TestEngine.await("Music is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
+    await("Music is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
     assertRejected(
         ErrorType.RESOURCE_NOT_FOUND,
         "Requested resource not found: Table: Music not found",

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.lifecycle;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.coordination.Job;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -81,7 +81,7 @@ class IndexLifecycleTest {
             (proxy, method, arguments) -> {
               if (method.getName().equals("range")) {
                 reached.countDown();
-                awaitLatch(proceed);
+                await(proceed);
               }
               try {
                 return method.invoke(real, arguments);
@@ -89,16 +89,6 @@ class IndexLifecycleTest {
                 throw e.getCause();
               }
             });
-  }
-
-  private static void awaitLatch(CountDownLatch proceed) {
-    try {
-      if (!proceed.await(20, TimeUnit.SECONDS)) {
-        throw new AssertionError("the test did not release the scan within 20 s");
-      }
-    } catch (InterruptedException e) {
-      throw new TransientException("the engine stopped", e);
-    }
   }
 
   @Test
@@ -134,7 +124,7 @@ class IndexLifecycleTest {
     backend.close();
     backend = TestBackend.inFile(folder.resolve("local.db"));
     try (TestEngine engine = TestEngine.on(backend)) {
-      TestEngine.await(
+      await(
           "the index is ACTIVE",
           () ->
               "ACTIVE"
@@ -171,21 +161,21 @@ class IndexLifecycleTest {
       assertEquals(List.of("BACKFILLING"), states(frozen));
 
       next.serve(backend.storage(), backend.coordination());
-      TestEngine.await(
+      await(
           "the index is ACTIVE",
           () -> {
             next.control.backfills().wake();
             return "ACTIVE"
                 .equals(TestEngine.text(index(next.describe("Things"), "byColor"), "IndexStatus"));
           });
-      TestEngine.await("the backfill has ended", () -> states(next).isEmpty());
+      await("the backfill has ended", () -> states(next).isEmpty());
       Job done = job(next);
       long revision = open(next).revision();
       assertEquals(Job.State.DONE, done.state());
       assertEquals(2, done.generation());
 
       proceed.countDown();
-      TestEngine.await("the stalled server has dropped the job", () -> states(frozen).isEmpty());
+      await("the stalled server has dropped the job", () -> states(frozen).isEmpty());
       assertEquals(done, job(next));
       assertEquals(revision, open(next).revision());
       assertEquals(20, space(next, Spaces.FIRST_INDEX).size());
@@ -216,14 +206,14 @@ class IndexLifecycleTest {
 
     Json.Obj dropping = (Json.Obj) engine.update(deleteIndex("byColor")).get("TableDescription");
     assertEquals("DELETING", TestEngine.text(index(dropping, "byColor"), "IndexStatus"));
-    TestEngine.await(
+    await(
         "the index is gone", () -> engine.describe("Things").get("GlobalSecondaryIndexes") == null);
     TableHandle table = open(engine);
     assertEquals(Spaces.FIXED, table.definition().spaces());
 
     engine.awaitStatus("Things", "ACTIVE");
     engine.update(createIndex("byColor"));
-    TestEngine.await(
+    await(
         "the index is ACTIVE again",
         () ->
             "ACTIVE"

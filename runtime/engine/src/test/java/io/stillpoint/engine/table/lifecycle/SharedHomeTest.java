@@ -1,12 +1,12 @@
 package io.stillpoint.engine.table.lifecycle;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
@@ -65,8 +65,7 @@ class SharedHomeTest {
       one.delete("Ours");
       assertEquals(
           "DELETING", status(other), "[RT-11/deleting-everywhere] every server reports DELETING");
-      TestEngine.await(
-          "the table is deleted", () -> other.list("{}").equals("{\"TableNames\":[]}"));
+      await("the table is deleted", () -> other.list("{}").equals("{\"TableNames\":[]}"));
       other.create(CREATE);
       one.awaitStatus("Ours", "ACTIVE");
     }
@@ -81,7 +80,7 @@ class SharedHomeTest {
     try (TestBackend first = TestBackend.onPostgres(home, null);
         TestEngine engine = TestEngine.on(first)) {
       engine.add("far", backend.storage(), backend.coordination());
-      TestEngine.await(
+      await(
           "the far instance serves",
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
       try (TestBackend second = TestBackend.onPostgres(home, null)) {
@@ -112,7 +111,7 @@ class SharedHomeTest {
         assertThrows(Killed.class, () -> doomed.create(CREATE));
       }
       survivor.control.wake("test");
-      awaitSettled(survivor);
+      survivor.awaitSettled();
       survivor.control.requestFullPass();
       survivor.awaitStatus("Ours", "ACTIVE");
       assertEquals(List.of("Ours"), backendTables());
@@ -137,7 +136,7 @@ class SharedHomeTest {
         assertThrows(Killed.class, () -> doomed.delete("Ours"));
       }
       survivor.control.wake("test");
-      awaitSettled(survivor);
+      survivor.awaitSettled();
       assertEquals("{\"TableNames\":[]}", survivor.list("{}"));
       assertEquals(List.of(), backendTables());
     }
@@ -162,7 +161,7 @@ class SharedHomeTest {
       await(started);
       long before = other.control.stats().passes();
       other.control.wake("test");
-      TestEngine.await(
+      await(
           "the other server has completed a pass",
           () -> other.control.stats().passes() > before && !other.control.stats().working());
       assertEquals(
@@ -209,18 +208,17 @@ class SharedHomeTest {
             Duration.ZERO)) {
       await(creating);
       try (TestEngine quick = server(step -> {}, Duration.ZERO)) {
-        TestEngine.await("the table is registered", () -> quick.list("{}").contains("Ours"));
+        await("the table is registered", () -> quick.list("{}").contains("Ours"));
         quick.awaitStatus("Ours", "ACTIVE");
-        awaitSettled(quick);
+        quick.awaitSettled();
         quick.delete("Ours");
-        TestEngine.await(
-            "the table is deleted", () -> quick.list("{}").equals("{\"TableNames\":[]}"));
-        awaitSettled(quick);
+        await("the table is deleted", () -> quick.list("{}").equals("{\"TableNames\":[]}"));
+        quick.awaitSettled();
       }
       long before = slow.control.stats().passes();
       proceed.countDown();
       slow.control.wake("test");
-      TestEngine.await(
+      await(
           "the slow server has completed another pass",
           () -> slow.control.stats().passes() > before && !slow.control.stats().working());
       assertEquals(
@@ -273,27 +271,12 @@ class SharedHomeTest {
             });
   }
 
-  private static void await(CountDownLatch latch) {
-    try {
-      assertTrue(
-          latch.await(20, TimeUnit.SECONDS), "the other thread did not reach its step within 20 s");
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
   private static Consumer<TableLifecycle.Step> killAfter(TableLifecycle.Step step) {
     return reached -> {
       if (reached == step) {
         throw new Killed();
       }
     };
-  }
-
-  private static void awaitSettled(TestEngine engine) {
-    TestEngine.await(
-        "no table intent is active",
-        () -> new TableIntents(engine.registry).active(TestEngine.deadline()).isEmpty());
   }
 
   private List<String> backendTables() {

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.lifecycle;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
@@ -57,14 +57,8 @@ class TableDeletionTest {
             });
     engine.create(CREATE);
     engine.awaitStatus("Kept", "ACTIVE");
-    awaitSettled(engine);
+    engine.awaitSettled();
     return engine;
-  }
-
-  private static void awaitSettled(TestEngine engine) {
-    TestEngine.await(
-        "no table intent is active",
-        () -> new TableIntents(engine.registry).active(TestEngine.deadline()).isEmpty());
   }
 
   @Test
@@ -81,7 +75,7 @@ class TableDeletionTest {
       assertTrue(
           message.contains("protected against deletion"),
           "[RT-11/protected] a protected table is not deleted: " + message);
-      awaitSettled(engine);
+      engine.awaitSettled();
       engine.awaitStatus("Kept", "ACTIVE");
     }
   }
@@ -106,7 +100,7 @@ class TableDeletionTest {
     }
     change.run();
     try (TestEngine engine = TestEngine.on(storage, backend.coordination(), step -> {})) {
-      awaitSettled(engine);
+      engine.awaitSettled();
       assertEquals(
           "{\"TableNames\":[\"Kept\"]}",
           engine.list("{}"),
@@ -208,7 +202,7 @@ class TableDeletionTest {
                       TableDocument.encode(leftover)),
                   TestEngine.deadline());
       engine.delete("Kept");
-      TestEngine.await("the name is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
+      await("the name is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
       assertEquals(
           List.of(),
           far.storage().tables(TestEngine.deadline()),

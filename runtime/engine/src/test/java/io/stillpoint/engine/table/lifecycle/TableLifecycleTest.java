@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.lifecycle;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,18 +10,16 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -61,15 +60,15 @@ class TableLifecycleTest {
       assertThrows(Killed.class, () -> doomed.create(CREATE));
     }
     try (TestEngine engine = TestEngine.on(backend)) {
-      awaitSettled(engine);
+      engine.awaitSettled();
       engine.awaitStatus("Half", "ACTIVE");
       assertEquals("{\"TableNames\":[\"Half\"]}", engine.list("{}"));
       assertEquals(List.of("Half"), backendTables());
       engine.tables.open(TestEngine.ACCOUNT, "Half", TestEngine.deadline());
       // The name can be reused after deletion.
       engine.delete("Half");
-      TestEngine.await("Half is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
-      awaitSettled(engine);
+      await("Half is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
+      engine.awaitSettled();
       engine.create(CREATE);
     }
   }
@@ -145,23 +144,23 @@ class TableLifecycleTest {
             })) {
       doomed.create(CREATE);
       doomed.awaitStatus("Half", "ACTIVE");
-      awaitSettled(doomed);
+      doomed.awaitSettled();
       fatal.set(step);
       try {
         doomed.delete("Half");
         // The last steps run, and crash, on the poller's thread when the deletion is due.
-        TestEngine.await(
+        await(
             "the deletion has reached " + step,
             () ->
                 step == TableLifecycle.Step.COMPLETE
-                    ? isSettled(doomed)
+                    ? doomed.isSettled()
                     : doomed.list("{}").equals("{\"TableNames\":[]}"));
       } catch (Killed e) {
         // The earlier steps crash on the calling thread.
       }
     }
     try (TestEngine engine = TestEngine.on(backend)) {
-      awaitSettled(engine);
+      engine.awaitSettled();
       assertEquals("{\"TableNames\":[]}", engine.list("{}"));
       assertEquals(List.of(), backendTables());
       engine.create(CREATE);
@@ -192,17 +191,8 @@ class TableLifecycleTest {
       engine.create(CREATE);
       end.countDown();
       engine.awaitStatus("Half", "ACTIVE");
-      awaitSettled(engine);
+      engine.awaitSettled();
       assertEquals(List.of("Half"), backendTables());
-    }
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      assertTrue(
-          latch.await(10, TimeUnit.SECONDS), "the other thread did not reach its step within 10 s");
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
     }
   }
 
@@ -212,12 +202,12 @@ class TableLifecycleTest {
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");
       StoredTable stored = backend.storage().tables(TestEngine.deadline()).get(0);
-      awaitSettled(engine);
+      engine.awaitSettled();
       engine.registry.remove(TestEngine.ACCOUNT, "Half", stored.id(), TestEngine.deadline());
       ServiceException error = assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals(ErrorType.RESOURCE_IN_USE, error.type());
       // The rejection is final: no intent remains that could create the table later.
-      awaitSettled(engine);
+      engine.awaitSettled();
       assertEquals("{\"TableNames\":[]}", engine.list("{}"));
     }
   }
@@ -225,8 +215,9 @@ class TableLifecycleTest {
   /** Each full pass revisits the table, even while its transition is pending. */
   @Test
   void schedulesOneTransitionPerTable() {
-    ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1);
-    try (TestEngine engine = TestEngine.on(backend)) {
+    TestClock clock = new TestClock();
+    try (TestEngine engine = TestEngine.on(backend);
+        Scheduler scheduler = new Scheduler(clock, "test", 1)) {
       engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
       engine.create(CREATE);
       TransitionScheduler transitions =
@@ -235,13 +226,10 @@ class TableLifecycleTest {
               engine.tables,
               engine.control.backfills(),
               /* expiry= */ null,
-              Clock.systemUTC(),
-              executor);
+              scheduler);
       transitions.recover("local");
       transitions.recover("local");
-      assertEquals(1, executor.getQueue().size());
-    } finally {
-      executor.shutdownNow();
+      assertEquals(1, clock.pendingTasks());
     }
   }
 
@@ -251,14 +239,6 @@ class TableLifecycleTest {
         throw new Killed();
       }
     };
-  }
-
-  private static void awaitSettled(TestEngine engine) {
-    TestEngine.await("no table intent is active", () -> isSettled(engine));
-  }
-
-  private static boolean isSettled(TestEngine engine) {
-    return new TableIntents(engine.registry).active(TestEngine.deadline()).isEmpty();
   }
 
   private List<String> backendTables() {

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.table.lifecycle;
 
+import static io.stillpoint.engine.testing.Waits.await;
+
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.bytes.Bytes;
@@ -12,10 +14,12 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.Parsed;
 import io.stillpoint.protocol.model.CreateTable;
@@ -23,14 +27,10 @@ import io.stillpoint.protocol.model.DeleteTable;
 import io.stillpoint.protocol.model.DescribeTable;
 import io.stillpoint.protocol.model.ListTables;
 import io.stillpoint.protocol.model.UpdateTable;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Runs the control plane and table operations without OSGi, on backends that the test owns. */
 public final class TestEngine implements AutoCloseable {
@@ -42,7 +42,8 @@ public final class TestEngine implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  public final BackendDirectory backends = new BackendDirectory();
+  public final TestClock clock = new TestClock();
+  public final BackendDirectory backends = new BackendDirectory(false, clock);
   public final NameRegistry registry = NameRegistry.on(backends, () -> "local");
   public final TableDirectory tables = new TableDirectory(backends, registry);
   public final ControlPlane control;
@@ -66,15 +67,13 @@ public final class TestEngine implements AutoCloseable {
       Duration takeoverDelay,
       boolean shared) {
     this.shared = shared;
-    Clock clock = Clock.systemUTC();
+
     control =
         new ControlPlane(
             backends,
             registry,
             tables,
-            clock,
-            new TableLifecycle(
-                backends, registry, tables, clock, StepListeners.of(onStep), takeoverDelay),
+            new TableLifecycle(backends, registry, tables, StepListeners.of(onStep), takeoverDelay),
             lease);
     operations =
         new TableOperations(backends, registry, tables, control, new SettingsSource(SETTINGS));
@@ -193,30 +192,21 @@ public final class TestEngine implements AutoCloseable {
         .utf8();
   }
 
+  void awaitSettled() {
+    clock.advanceUntil("no table intent is active", this::isSettled);
+  }
+
+  boolean isSettled() {
+    return new TableIntents(registry).active(deadline()).isEmpty();
+  }
+
   public void awaitStatus(String table, String status) {
-    await(table + " is " + status, () -> text(describe(table), "TableStatus").equals(status));
+    clock.advanceUntil(
+        table + " is " + status, () -> text(describe(table), "TableStatus").equals(status));
   }
 
   public static String text(Json.Obj object, String name) {
     return object.get(name) instanceof Json.Str text ? text.value() : null;
-  }
-
-  public static void await(String what, BooleanSupplier condition) {
-    await(what, () -> condition.getAsBoolean() ? Boolean.TRUE : null);
-  }
-
-  public static <T> T await(String what, Supplier<T> found) {
-    Deadline deadline = Deadline.after(TIMEOUT);
-    while (true) {
-      T value = found.get();
-      if (value != null) {
-        return value;
-      }
-      if (deadline.hasPassed()) {
-        throw new AssertionError("waited " + TIMEOUT + " in vain until " + what);
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   public static Json.Obj parse(String json) {

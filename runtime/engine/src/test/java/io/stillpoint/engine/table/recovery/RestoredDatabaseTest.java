@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.recovery;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -136,7 +137,7 @@ class RestoredDatabaseTest {
       List<String> orphans = List.of("FarAway/" + table);
       assertEquals(orphans, List.of(tables.orphans().get(0).name()));
       assertEquals(orphans, tables.reclaim("far", orphans));
-      TestEngine.await("its name is free", () -> tryCreate(engine));
+      await("its name is free", () -> tryCreate(engine));
     }
   }
 
@@ -176,7 +177,7 @@ class RestoredDatabaseTest {
       List<String> removed =
           tables.get().reclaim("far", List.of(orphan.name(), "FarAway/" + TableId.random()));
       assertEquals(List.of(orphan.name()), removed, "only the orphan is deleted");
-      TestEngine.await("its name is free", () -> tryCreate(engine));
+      await("its name is free", () -> tryCreate(engine));
       engine.awaitStatus("FarAway", "ACTIVE");
       assertEquals(List.of(), tables.get().reclaim("far", List.of(orphan.name())));
       assertEquals(

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -65,7 +65,7 @@ class ExpiryTest {
         "UpdateTimeToLive",
         "{'TableName':'%s','TimeToLiveSpecification':{'AttributeName':'t','Enabled':%s}}"
             .formatted(table, enabled));
-    SwapServer.await(
+    await(
         "the backfill is complete",
         () ->
             !server
@@ -82,7 +82,8 @@ class ExpiryTest {
   }
 
   private void awaitExpired(int key) {
-    SwapServer.await("item " + key + " has expired", () -> server.get(TABLE, key).equals("{}"));
+    server.clock.advanceUntil(
+        "item " + key + " has expired", () -> server.get(TABLE, key).equals("{}"));
   }
 
   /**
@@ -129,7 +130,7 @@ class ExpiryTest {
                 Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, handler),
             SwapServer.properties("left"));
-    SwapServer.await(
+    await(
         "the instance serves",
         () -> server.backends.instances().stream().allMatch(InstanceState::isServing));
   }
@@ -189,7 +190,7 @@ class ExpiryTest {
     setTtl(true);
     put(1, -1);
     assertInstanceOf(CommitOutcome.Stale.class, deletion.get(1, TimeUnit.MINUTES));
-    SwapServer.await(
+    server.clock.advanceUntil(
         "the job has ended",
         () ->
             instances
@@ -232,8 +233,7 @@ class ExpiryTest {
       awaitExpired(1);
     }
     put(2, -1);
-    // An instance event saves the wait for the next poll of the job queue.
-    server.setProperty("right", BackendProperties.CONCURRENCY, 32);
+
     awaitExpired(2);
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,7 +93,7 @@ class GroupSwapTest {
   }
 
   private void awaitTogether(List<String> tables, String instance) {
-    SwapServer.await(
+    await(
         () -> "all tables are settled on " + instance + ": " + server.swaps.list(),
         () ->
             tables.stream()
@@ -226,8 +227,7 @@ class GroupSwapTest {
                           0))
                   .key();
           SwapJobHandler late = new SwapJobHandler(server.context, key, Bytes.EMPTY, () -> {});
-          SwapServer.await(
-              "the late swap has ended", () -> late.step() instanceof JobHandler.Step.Done);
+          await("the late swap has ended", () -> late.step() instanceof JobHandler.Step.Done);
         });
     swap(BOTH);
     awaitTogether("right");
@@ -249,7 +249,7 @@ class GroupSwapTest {
   void keepsTablesTogetherOnAbortBetweenCutovers() {
     runOnceAt(FIRST, SwapStep.MOVED, () -> server.swaps.abort(SwapServer.ACCOUNT, List.of(LAST)));
     swap(BOTH);
-    SwapServer.await(
+    await(
         "both swaps are settled",
         () -> BOTH.stream().allMatch(table -> server.status(table).isSettled()));
     assertEquals(

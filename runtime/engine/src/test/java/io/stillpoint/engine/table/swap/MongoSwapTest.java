@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,7 +71,7 @@ class MongoSwapTest {
     } else if (step == SwapStep.LOADING && !outlasted.get()) {
       try (TableSnapshot snapshot =
           mongo.snapshots().openTableSnapshot(SwapServer.ACCOUNT, "Music", defaultDeadline())) {
-        SwapServer.await(
+        await(
             "the snapshot has expired",
             () -> {
               server.put("Music", 1, "meanwhile");

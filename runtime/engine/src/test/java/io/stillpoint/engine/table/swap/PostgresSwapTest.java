@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -90,7 +91,7 @@ class PostgresSwapTest {
     for (String to : List.of("shared", "separate", "left")) {
       seenSteps.clear();
       server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
-      SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
+      await("the swap has cut over", () -> server.status("Music").isSettled());
       SwapSummary summary = server.status("Music");
       assertEquals("CUT_OVER", summary.state(), summary::toString);
       assertEquals(STEPS.size(), seenSteps.size(), seenSteps::toString);
@@ -112,11 +113,11 @@ class PostgresSwapTest {
     for (String to : List.of("shared", "separate")) {
       for (int time = 1; time <= 2; time++) {
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
-        SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
+        await("the swap has cut over", () -> server.status("Music").isSettled());
         assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
         assertEquals(to, server.servedBy("Music"));
         server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-        SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
+        await("the table is back", () -> server.status("Music").cutovers() == 2);
         server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
         server.awaitState("Music", "ENDED");
         assertNull(server.stored(to, "Music"));
@@ -134,9 +135,9 @@ class PostgresSwapTest {
         copyOf("Music", Instant.now().plus(Duration.ofDays(400)).toEpochMilli()),
         defaultDeadline());
     storage.delete(id, defaultDeadline());
-    SwapServer.await("the copy is gone", () -> storage.describe(id, defaultDeadline()).isEmpty());
+    await("the copy is gone", () -> storage.describe(id, defaultDeadline()).isEmpty());
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
-    SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
+    await("the swap has cut over", () -> server.status("Music").isSettled());
     assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
     assertEquals("shared", server.servedBy("Music"));
   }
@@ -198,7 +199,7 @@ class PostgresSwapTest {
     instances.get("separate").storage().create(copyOf("Music", 5), defaultDeadline());
     TestServer.execute(databases.get(2), "UPDATE stillpoint.tables SET state = 'CREATING'");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "separate", false);
-    SwapServer.await("the swap has cut over", () -> server.status("Music").isSettled());
+    await("the swap has cut over", () -> server.status("Music").isSettled());
     assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
     assertEquals("separate", server.servedBy("Music"));
     written.forEach(firstKey -> server.assertWritten("Music", firstKey));
@@ -212,7 +213,7 @@ class PostgresSwapTest {
     server.writeAll("Music", 300);
     assertTrue(server.status("Music").changedKeys().orElseThrow() >= 5);
     server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
-    SwapServer.await("the table is back", () -> server.status("Music").cutovers() == 2);
+    await("the table is back", () -> server.status("Music").cutovers() == 2);
     assertEquals("left", server.servedBy("Music"));
     server.assertCopiesEqual("Music", "left", "shared");
     server.assertWritten("Music", 300);
@@ -251,7 +252,7 @@ class PostgresSwapTest {
     TestServer.execute("postgres", "CREATE DATABASE " + databases.get(0));
     assertThrows(
         AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
-    SwapServer.await(
+    await(
         "the instance has reconnected",
         () -> {
           Client.Reply reply = server.client.send("Scan", "{'TableName':'Music'}");

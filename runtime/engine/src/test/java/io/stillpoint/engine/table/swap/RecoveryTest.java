@@ -2,6 +2,7 @@ package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.table.swap.RestorableCluster.TABLE;
 import static io.stillpoint.engine.table.swap.SwapServer.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -152,7 +153,7 @@ class RecoveryTest {
     server.put(TABLE, 0, "after");
     cluster.restore("left");
     cluster.restore("local");
-    SwapServer.await(
+    await(
         "the table needs recovery",
         () -> server.tables.list().get(0).status().equals("NEEDS_RECOVERY"));
     assertEquals(List.of(), server.tables.orphans());
@@ -169,7 +170,7 @@ class RecoveryTest {
             SwapStep.MOVED,
             () -> cluster.restore("right")));
     server.swap(TABLE, "right");
-    SwapServer.await(
+    await(
         "the swap is idle",
         () ->
             server.status(TABLE).isSettled()
@@ -219,7 +220,7 @@ class RecoveryTest {
     server.loseTable("right", TABLE);
     server.recovery.use(ACCOUNT, TABLE, "left", true, false);
     server.control.transitions().watch("left", server.stored("left", TABLE));
-    SwapServer.await(
+    await(
         "the index is ACTIVE",
         () ->
             server.copyOn("left", TABLE).definition().indexes().get(0).status()

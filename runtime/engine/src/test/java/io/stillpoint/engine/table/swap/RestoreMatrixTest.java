@@ -3,6 +3,7 @@ package io.stillpoint.engine.table.swap;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 import static io.stillpoint.engine.table.swap.RestorableCluster.TABLE;
 import static io.stillpoint.engine.table.swap.SwapServer.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -96,14 +97,13 @@ class RestoreMatrixTest {
       List<SwapStep> writes = swapAndRestore(cluster, test);
       awaitIdle(server);
       Inventory inventory = new Inventory(server.backends, server.context.registry());
-      SwapServer.await(
+      await(
           "the monitor has run",
           () ->
               inventory
                   .find(table -> table.diagnose() == TableCopies.Diagnosis.NEWER_COPY)
                   .isEmpty());
-      SwapServer.await(
-          "earlier routes have expired", Deadline.after(SwapServer.ROUTE_AGE)::hasPassed);
+      await("earlier routes have expired", Deadline.after(SwapServer.ROUTE_AGE)::hasPassed);
       if (acceptsWrites(cluster, "restored")) {
         assertComplete(server, test, writes);
       } else {
@@ -115,7 +115,7 @@ class RestoreMatrixTest {
         assertTrue(problem.contains("No complete copy"), problem);
         return;
       }
-      SwapServer.await(
+      await(
           () -> "all is recovered: " + server.recovery.disagreements(), () -> applyRemedy(server));
       assertTrue(acceptsWrites(cluster, "recovered"));
       if (!server.swaps.list().isEmpty() && server.awaitSettled(TABLE).state().equals("CUT_OVER")) {
@@ -160,12 +160,12 @@ class RestoreMatrixTest {
     synchronized (writes) {
       cluster.first.swap(TABLE, "right");
     }
-    SwapServer.await("the database is restored", restored::get);
+    await("the database is restored", restored::get);
     return writes;
   }
 
   private static void awaitIdle(SwapServer server) {
-    SwapServer.await(
+    await(
         () -> "the swap is idle: " + server.swaps.list(),
         () ->
             server.swaps.list().stream()

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,7 +34,7 @@ class SlowSwapTest {
       new SwapServer(instances, (table, step) -> onStep.accept(table, step));
 
   private void delayAlter() {
-    SwapServer.await("the slow call has ended", Deadline.after(alterTime)::hasPassed);
+    await("the slow call has ended", Deadline.after(alterTime)::hasPassed);
   }
 
   @AfterEach
@@ -97,7 +98,7 @@ class SlowSwapTest {
     server.client.ok(
         "UpdateTimeToLive",
         "{'TableName':'Music','TimeToLiveSpecification':{'AttributeName':'t','Enabled':true}}");
-    SwapServer.await(
+    await(
         "all items have expired",
         () -> server.client.ok("Scan", "{'TableName':'Music','Limit':1}").contains("'Count':0"));
   }
@@ -113,7 +114,7 @@ class SlowSwapTest {
     server.awaitProblem("Music", SlowBackend.TIMEOUT);
     // The retry's first step succeeds, but it copies nothing.
     long failed = server.stored("right", "Music").revision();
-    SwapServer.await(
+    await(
         "the job is retried twice",
         () -> {
           String problem = server.status("Music").problem();

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -17,7 +18,6 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -73,14 +73,6 @@ class StalledServerTest {
                 throw e.getCause();
               }
             });
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      assertTrue(latch.await(30, TimeUnit.SECONDS), "the latch was not released within 30 s");
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
   }
 
   /** Runs an action and waits until the active job owner is blocked after the given step. */
@@ -145,7 +137,7 @@ class StalledServerTest {
   }
 
   private void awaitBack() {
-    SwapServer.await(
+    await(
         "the table is on 'left' again",
         () -> {
           var swap = server.status("Music");
@@ -241,7 +233,6 @@ class StalledServerTest {
           owner.proceed().countDown();
           server.awaitState("Music", "ENDED");
         });
-    SwapServer.await(
-        "[RT-5/stalled] the copy is gone", () -> server.stored("right", "Music") == null);
+    await("[RT-5/stalled] the copy is gone", () -> server.stored("right", "Music") == null);
   }
 }

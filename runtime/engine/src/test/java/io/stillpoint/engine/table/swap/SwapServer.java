@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,16 +37,14 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -58,7 +57,8 @@ final class SwapServer implements AutoCloseable {
   static final int ITEMS = 400;
   private static final int BATCH = 25;
 
-  final BackendDirectory backends = new BackendDirectory();
+  final TestClock clock = new TestClock();
+  final BackendDirectory backends = new BackendDirectory(false, clock);
   final SwapAdmin swaps;
   final Client client;
   final Recovery recovery;
@@ -119,7 +119,7 @@ final class SwapServer implements AutoCloseable {
             registry,
             directory,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
-    monitor = JobMonitor.of(registry, System::nanoTime);
+    monitor = new JobMonitor(registry);
     swaps = SwapAdmin.of(context, settings, monitor, lease);
     await(
         "every instance serves",
@@ -140,21 +140,6 @@ final class SwapServer implements AutoCloseable {
       properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
     }
     return properties;
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    await(() -> what, condition);
-  }
-
-  /** Waits for a condition. {@code what} is evaluated on timeout to describe the failure. */
-  static void await(Supplier<String> what, BooleanSupplier condition) {
-    Deadline deadline = Deadline.after(TIMEOUT);
-    while (!condition.getAsBoolean()) {
-      if (deadline.hasPassed()) {
-        throw new AssertionError("timed out after " + TIMEOUT + " waiting until " + what.get());
-      }
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   /** Creates a table on 'left' with hash key h, numeric range key r and a global index on g. */

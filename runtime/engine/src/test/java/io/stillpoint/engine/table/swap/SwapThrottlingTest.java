@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,7 +55,7 @@ class SwapThrottlingTest {
                       || (method.getName().equals("load") && arguments[1].equals(Spaces.ITEMS));
               if (loadsItems && !isPaused()) {
                 int enough = written.get() + WRITES_PER_LOAD;
-                SwapServer.await(
+                await(
                     WRITES_PER_LOAD + " keys were written during a load",
                     () -> stopped || written.get() >= enough);
               } else if (loadsItems
@@ -62,7 +63,7 @@ class SwapThrottlingTest {
                       .noneMatch(problem -> problem.contains("written to faster"))) {
                 // Use up the time for draining, so that the first pause leaves keys behind.
                 Deadline drained = Deadline.after(Duration.ofMillis(110));
-                SwapServer.await("the drain has timed out", drained::hasPassed);
+                await("the drain has timed out", drained::hasPassed);
               }
               try {
                 return method.invoke(storage, arguments);
