@@ -8,11 +8,15 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.ReconcilerStats;
+import io.stillpoint.engine.table.lifecycle.TransitionScheduler;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -39,8 +43,10 @@ public final class PollerAdmin implements Poller {
     String problem = "";
     try {
       operations =
-          control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
-              .map(this::operation)
+          Stream.concat(
+                  control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
+                      .map(this::operation),
+                  control.transitions().failing().stream().map(PollerAdmin::operation))
               .toList();
     } catch (StorageException | ServiceException e) {
       problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
@@ -83,6 +89,17 @@ public final class PollerAdmin implements Poller {
         // A creation intent has no due time; the table definition holds it.
         intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()),
         control.lifecycle().problem(intent));
+  }
+
+  private static PollerStatus.Operation operation(TransitionScheduler.Transition transition) {
+    TableDefinition table = transition.table();
+    return new PollerStatus.Operation(
+        table.status() == TableStatus.CREATING ? "CreateTable" : "UpdateTable",
+        table.account(),
+        table.name(),
+        transition.instance(),
+        Optional.of(table.dueAt()),
+        transition.problem());
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +51,18 @@ public final class TransitionScheduler {
 
   private final SlowWork<TableKey> slow;
 
+  /** The tables that await a transition. */
+  private final Map<TableKey, Transition> pending = new ConcurrentHashMap<>();
+
   private record TableKey(String instance, TableId table) {}
+
+  /**
+   * A transition that has not been stored yet.
+   *
+   * @param table the definition before the transition
+   * @param problem why this server's last attempt failed, or empty
+   */
+  public record Transition(String instance, TableDefinition table, String problem) {}
 
   TransitionScheduler(
       BackendDirectory backends,
@@ -86,6 +98,10 @@ public final class TransitionScheduler {
       expiry.start(definition, ttl);
     }
     if (definition.dueAt() != null) {
+      pending.merge(
+          new TableKey(instance, definition.id()),
+          new Transition(instance, definition, ""),
+          (known, next) -> known.table().equals(definition) ? known : next);
       schedule(instance, definition.id(), Duration.between(clock.instant(), definition.dueAt()));
     } else {
       for (IndexDefinition index : TableStateTransitions.indexesToBackfill(definition)) {
@@ -129,6 +145,8 @@ public final class TransitionScheduler {
       Optional<StoredTable> stored = lease.service().describe(table, attempt.deadline());
       if (stored.isPresent() && stored.get().state() == TableState.LIVE) {
         advance(lease.service(), instance, stored.get(), attempt.deadline());
+      } else {
+        pending.remove(key);
       }
       slow.remove(key);
     } catch (StaleRevisionException e) {
@@ -136,6 +154,7 @@ public final class TransitionScheduler {
       schedule(instance, table, Duration.ZERO);
     } catch (StorageException | ServiceException e) {
       slow.recordFailure(key, attempt);
+      recordProblem(key, e);
       LOG.info(
           "Cannot advance the status of table {} on '{}'; will retry: {}",
           table,
@@ -145,6 +164,7 @@ public final class TransitionScheduler {
     } catch (RuntimeException e) {
       LOG.error(
           "Unexpected failure while advancing the status of table {} on '{}'", table, instance, e);
+      recordProblem(key, e);
       schedule(instance, table, RETRY_DELAY);
     }
   }
@@ -160,7 +180,19 @@ public final class TransitionScheduler {
               stored.id(), stored.revision(), TableDocument.encode(next), next.spaces(), deadline);
       tables.update(current, instance);
     }
+    pending.remove(new TableKey(instance, stored.id()));
     watch(instance, current);
+  }
+
+  private void recordProblem(TableKey key, RuntimeException failure) {
+    String problem = String.valueOf(failure.getMessage());
+    pending.computeIfPresent(
+        key, (unused, known) -> new Transition(known.instance(), known.table(), problem));
+  }
+
+  /** Returns the transitions whose last attempt on this server failed. Does not block. */
+  public List<Transition> failing() {
+    return pending.values().stream().filter(each -> !each.problem().isEmpty()).toList();
   }
 
   /** Interrupts the transitions on slow instances. */

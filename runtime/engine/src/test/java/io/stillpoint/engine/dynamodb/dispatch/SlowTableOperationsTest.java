@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.engine.admin.impl.PollerAdmin;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -164,6 +166,27 @@ class SlowTableOperationsTest {
       TableDefinition result = restarted.open("FarUpdated").definition();
       assertTrue(result.index("byG").isPresent(), "the accepted update is applied");
       assertTrue(result.deletionProtection(), "the concurrent change is kept");
+    }
+  }
+
+  @Test
+  void reportsTableThatCannotBecomeActive() {
+    try (ApiServer server = server()) {
+      PollerAdmin poller = new PollerAdmin(server.engine.control, server.engine.backends);
+      AtomicInteger changes = new AtomicInteger();
+      beforeChange =
+          deadline -> {
+            if (changes.incrementAndGet() > 1 && stalled) {
+              throw new TransientException("the table is locked");
+            }
+          };
+      server.create("FarCreated");
+      await("the failure is shown", () -> !poller.status().operations().isEmpty());
+      assertContains(
+          poller.status().operations().toString(), "CreateTable", "FarCreated", "is locked");
+      stalled = false;
+      server.awaitActive("FarCreated");
+      await("the failure is gone", () -> poller.status().operations().isEmpty());
     }
   }
 
