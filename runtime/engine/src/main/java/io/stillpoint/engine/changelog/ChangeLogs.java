@@ -1,5 +1,7 @@
 package io.stillpoint.engine.changelog;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -34,6 +36,7 @@ public final class ChangeLogs implements AutoCloseable {
   private static final Backoff PAUSE = new Backoff(INTERVAL, Duration.ofSeconds(4));
 
   private static final Duration TRIM_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration MAX_LAG = Duration.ofMinutes(1);
 
   private final BackendDirectory backends;
   private final TableAccess access;
@@ -92,11 +95,25 @@ public final class ChangeLogs implements AutoCloseable {
    */
   public Map<TableDefinition, Duration> lags() {
     return poller.status().stream()
-        .collect(
-            Collectors.toMap(
-                TablePoller.Status::table,
-                status ->
-                    Duration.between(status.task().sequencedUntil, sequencer.clock().instant())));
+        .collect(Collectors.toMap(TablePoller.Status::table, status -> status.task().lag()));
+  }
+
+  /**
+   * Describes, for an operator, each log that is over a minute behind or cannot be fenced or trimmed. Does not block.
+   */
+  public List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    for (TablePoller.Status<Maintenance> status : poller.status()) {
+      String log = "The change log of table '" + status.table().name() + "' ";
+      Duration lag = status.task().lag();
+      String upkeepProblem = status.task().upkeepProblem;
+      if (lag.compareTo(MAX_LAG) > 0) {
+        problems.add((log + "is " + lag.toSeconds() + " s behind. " + status.problem()).strip());
+      } else if (!upkeepProblem.isEmpty()) {
+        problems.add(log + "keeps growing, because it cannot be trimmed. " + upkeepProblem);
+      }
+    }
+    return problems;
   }
 
   @Override
@@ -113,11 +130,18 @@ public final class ChangeLogs implements AutoCloseable {
     /** Spaces out failing fences, because each attempt can hold up the table's writers. */
     private Countdown nextUpkeep = backends.clock().after(Duration.ZERO);
 
+    /** Why the last fence or trim failed, or empty. */
+    private volatile String upkeepProblem = "";
+
     private long lastChunk;
     private int idlePasses;
 
     Maintenance(TableDefinition table) {
       this.table = table;
+    }
+
+    Duration lag() {
+      return Duration.between(sequencedUntil, sequencer.clock().instant());
     }
 
     @Override
@@ -140,6 +164,7 @@ public final class ChangeLogs implements AutoCloseable {
 
     /** Returns whether the next run should follow at once. */
     private boolean fenceOrTrim(ChangeLog log, LogHead head) {
+      upkeepProblem = "";
       try {
         if (!backends.purgesDeletedEntries(log.table().instance())
             && fences.isDue(head, idlePasses, log.table().definition().swap() != null)
@@ -155,6 +180,7 @@ public final class ChangeLogs implements AutoCloseable {
             "Cannot fence or trim the change log of table '{}'; will retry in a minute: {}",
             table.name(),
             e.getMessage());
+        upkeepProblem = String.valueOf(e.getMessage());
         nextUpkeep = backends.clock().after(TRIM_INTERVAL);
         return false;
       }

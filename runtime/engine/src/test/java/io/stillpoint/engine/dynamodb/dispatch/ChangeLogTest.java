@@ -232,6 +232,31 @@ class ChangeLogTest {
   }
 
   @Test
+  void reportsLogThatCannotBeSequencedOrTrimmed() {
+    put("a", 1);
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          throw new TransientException("the disk is full");
+        };
+    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables)) {
+      server.clock.advanceUntil("the log is found", () -> !logs.lags().isEmpty());
+      server.clock.advance(Duration.ofMinutes(2));
+      server.clock.advanceUntil(
+          "the lag is reported", () -> logs.problems().toString().matches(".*behind.*is full.*"));
+      storage.onCommit = Commits::commit;
+      server.clock.advanceUntil("the warning ends", () -> logs.problems().isEmpty());
+
+      storage.beforeAlter =
+          () -> {
+            throw new TransientException("the catalog is locked");
+          };
+      server.clock.advance(Duration.ofHours(25));
+      server.clock.advanceUntil(
+          "the fence is reported", () -> logs.problems().toString().matches(".*trimmed.*locked.*"));
+    }
+  }
+
+  @Test
   void waitsForRestOfPartlyVisibleBatch() {
     putTwoAtOnce();
     Entry hidden = hideOldestRecord();

@@ -60,6 +60,7 @@ final class FaultyStorage implements StorageEngine {
   /** Replaces the commit of a batch that contains only checks. */
   volatile Commit onCheck = Commits::commit;
 
+  volatile Runnable beforeAlter = () -> {};
   volatile BeforeRead beforeRead = real -> {};
   volatile BeforeRange beforeRange = (real, deadline) -> {};
 
@@ -147,6 +148,7 @@ final class FaultyStorage implements StorageEngine {
   @Override
   public StoredTable alter(
       TableId table, long expected, Bytes document, Set<Integer> spaces, Deadline deadline) {
+    beforeAlter.run();
     return real.alter(table, expected, document, spaces, deadline);
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.admin.impl;
 
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -10,13 +12,13 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Reports how far each change log trails its table. */
-@Component(service = MetricSource.class)
-public final class StreamMetrics implements MetricSource {
+/** Reports how far each change log trails its table, and warns about one that is stuck. */
+@Component(service = {MetricSource.class, HealthCheck.class}, property = "hc.name=change logs")
+public final class ChangeLogMonitor implements MetricSource, HealthCheck {
   private final ChangeLogs logs;
 
   @Activate
-  public StreamMetrics(@Reference ControlPlane control) {
+  public ChangeLogMonitor(@Reference ControlPlane control) {
     logs = control.changeLogs();
   }
 
@@ -34,5 +36,13 @@ public final class StreamMetrics implements MetricSource {
                         table.name(),
                         Math.max(0, lag.toMillis()) / 1e3)));
     return metrics;
+  }
+
+  @Override
+  public Result execute() {
+    List<String> problems = logs.problems();
+    return problems.isEmpty()
+        ? new Result(Result.Status.OK, "No change log is behind")
+        : new Result(Result.Status.WARN, String.join(" ", problems));
   }
 }
