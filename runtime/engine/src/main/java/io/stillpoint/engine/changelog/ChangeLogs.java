@@ -1,7 +1,5 @@
 package io.stillpoint.engine.changelog;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -16,6 +14,8 @@ import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -99,7 +99,8 @@ public final class ChangeLogs implements AutoCloseable {
   }
 
   /**
-   * Describes, for an operator, each log that is over a minute behind or cannot be fenced or trimmed. Does not block.
+   * Describes, for an operator, each log that is over a minute behind or cannot be fenced or
+   * trimmed. Does not block.
    */
   public List<String> problems() {
     List<String> problems = new ArrayList<>();

@@ -1,19 +1,21 @@
 package io.stillpoint.engine.admin.impl;
 
-import org.apache.felix.hc.api.HealthCheck;
-import org.apache.felix.hc.api.Result;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** Reports how far each change log trails its table, and warns about one that is stuck. */
-@Component(service = {MetricSource.class, HealthCheck.class}, property = "hc.name=change logs")
+@Component(
+    service = {MetricSource.class, HealthCheck.class},
+    property = "hc.name=change logs")
 public final class ChangeLogMonitor implements MetricSource, HealthCheck {
   private final ChangeLogs logs;
 

@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ErrorType;
@@ -158,7 +159,14 @@ final class TableAlteration {
       return intent.definition();
     }
     try {
-      return plan(table, update.operation(), update.request());
+      TableDefinition next = plan(table, update.operation(), update.request());
+      ChangeLogSettings log = ChangeLogSettings.of(next);
+      if (log.streams().equals(ChangeLogSettings.of(table.definition()).streams())) {
+        return next;
+      }
+      // A stream is named after the time of planning, and the response has given its ARN.
+      ChangeLogSettings accepted = ChangeLogSettings.of(intent.definition());
+      return next.with(ChangeLogSettings.SETTING, accepted.withFloor(log.floor()));
     } catch (ServiceException e) {
       if (e.type() == ErrorType.RESOURCE_IN_USE || e.type() == ErrorType.LIMIT_EXCEEDED) {
         // The other change must finish first.

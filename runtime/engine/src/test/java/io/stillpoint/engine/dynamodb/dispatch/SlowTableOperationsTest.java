@@ -139,18 +139,7 @@ class SlowTableOperationsTest {
       doomed.create("FarCreated");
       doomed.client.ok("UpdateTable", ADD_INDEX);
     }
-    StoredTable stored = far.storage().tables(TestEngine.deadline()).get(0);
-    TableDefinition table = TableDocument.decode(stored.document());
-    TableDefinition changed =
-        table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), true);
-    StoredTable unused =
-        far.storage()
-            .alter(
-                stored.id(),
-                stored.revision(),
-                TableDocument.encode(changed),
-                changed.spaces(),
-                TestEngine.deadline());
+    changeTableDirectly();
     try (TestEngine restarted = TestEngine.on(home)) {
       assertEquals("{\"TableNames\":[\"FarCreated\",\"FarUpdated\"]}", restarted.list("{}"));
       assertEquals("CREATING", TestEngine.text(restarted.describe("FarCreated"), "TableStatus"));
@@ -167,6 +156,47 @@ class SlowTableOperationsTest {
       assertTrue(result.index("byG").isPresent(), "the accepted update is applied");
       assertTrue(result.deletionProtection(), "the concurrent change is kept");
     }
+  }
+
+  @Test
+  void keepsAcceptedStreamArnAfterConcurrentChange() {
+    String accepted;
+    try (ApiServer doomed = server()) {
+      doomed.create("FarUpdated");
+      doomed.awaitActive("FarUpdated");
+      beforeChange =
+          deadline -> {
+            throw new OutcomeUnknownException("the connection was lost");
+          };
+      accepted =
+          doomed.client.ok(
+              "UpdateTable",
+              "{'TableName':'FarUpdated','StreamSpecification':"
+                  + "{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'}}");
+    }
+    changeTableDirectly();
+    try (TestEngine restarted = TestEngine.on(home)) {
+      restarted.addAndAwait("far", far);
+      restarted.awaitStatus("FarUpdated", "ACTIVE");
+      assertContains(
+          accepted, TestEngine.text(restarted.describe("FarUpdated"), "LatestStreamArn"));
+    }
+  }
+
+  /** Enables deletion protection for the only table on 'far'. */
+  private void changeTableDirectly() {
+    StoredTable stored = far.storage().tables(TestEngine.deadline()).get(0);
+    TableDefinition table = TableDocument.decode(stored.document());
+    TableDefinition changed =
+        table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), true);
+    StoredTable unused =
+        far.storage()
+            .alter(
+                stored.id(),
+                stored.revision(),
+                TableDocument.encode(changed),
+                changed.spaces(),
+                TestEngine.deadline());
   }
 
   @Test
