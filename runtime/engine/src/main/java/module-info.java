@@ -1,4 +1,5 @@
 /** DynamoDB's semantics and the background work on tables. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.engine {
   requires transitive io.stillpoint.api;
   requires aircompressor;
@@ -12,6 +13,7 @@ module io.stillpoint.engine {
   requires org.apache.felix.healthcheck.api;
   requires org.slf4j;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;

@@ -22,6 +22,7 @@ import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -100,7 +101,7 @@ public final class EngineService implements RequestHandler, RequestStatistics {
   }
 
   @Override
-  public Response checkHeaders(Request request) {
+  public @Nullable Response checkHeaders(Request request) {
     return engine.handler().checkHeaders(request);
   }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,12 @@ final class RequestRecorder implements RequestListener, RequestStatistics {
   }
 
   @Override
-  public void record(Request request, Call call, String instance, ErrorType error, long nanos) {
+  public void record(
+      Request request,
+      @Nullable Call call,
+      String instance,
+      @Nullable ErrorType error,
+      long nanos) {
     // Clients choose the name, so only known names may create a series.
     String operation =
         ApiOperation.find(request.operation()) == null ? "Unknown" : request.operation();
@@ -89,7 +95,7 @@ final class RequestRecorder implements RequestListener, RequestStatistics {
     private final DoubleAdder seconds = new DoubleAdder();
     private final Map<ErrorType, LongAdder> errors = new ConcurrentHashMap<>();
 
-    void add(ErrorType error, long nanos) {
+    void add(@Nullable ErrorType error, long nanos) {
       int position = Arrays.binarySearch(BOUNDS_NANOS, nanos);
       buckets.get(position < 0 ? -position - 1 : position).increment();
       seconds.add(nanos / NANOS_PER_SECOND);

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -127,7 +128,7 @@ public final class BackendDirectory {
     return acquire(instance, store);
   }
 
-  private static <S> Lease<S> acquire(String instance, Registration<S> registration) {
+  private static <S> Lease<S> acquire(String instance, @Nullable Registration<S> registration) {
     if (registration == null) {
       throw notRunning(instance);
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,19 +145,19 @@ public final class BackendServices {
   }
 
   /** Returns the current storage registration of an instance, or null. */
-  Registration<StorageEngine> storage(String instance) {
+  @Nullable Registration<StorageEngine> storage(String instance) {
     InstanceServices services = get(instance);
     return services == null ? null : services.storage().current();
   }
 
   /** Returns the current coordination store registration of an instance, or null. */
-  Registration<CoordinationStore> coordination(String instance) {
+  @Nullable Registration<CoordinationStore> coordination(String instance) {
     InstanceServices services = get(instance);
     return services == null ? null : services.coordination().current();
   }
 
   /** Returns the services of an instance, or null if the name was never registered. */
-  InstanceServices get(String instance) {
+  @Nullable InstanceServices get(String instance) {
     return instances.get(instance);
   }
 
@@ -266,7 +267,7 @@ public final class BackendServices {
     }
   }
 
-  private static String contractMismatch(InstanceProperties declared) {
+  private static @Nullable String contractMismatch(InstanceProperties declared) {
     if (declared.contract().equals(BackendProperties.CONTRACT_VERSION)) {
       return null;
     }

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the concurrent requests on one instance, and with them the threads and memory that a slow
@@ -110,7 +111,7 @@ public final class Bulkhead {
     }
   }
 
-  private synchronized Waiter pollAdmitted() {
+  private synchronized @Nullable Waiter pollAdmitted() {
     return !waiting.isEmpty() && tryTakePermit() ? waiting.remove() : null;
   }
 
@@ -123,7 +124,7 @@ public final class Bulkhead {
     }
   }
 
-  private synchronized Waiter pollExpired() {
+  private synchronized @Nullable Waiter pollExpired() {
     Waiter first = waiting.peek();
     return first != null
             && (isStalled() || nanoTime.getAsLong() - first.sinceNanos() > MAX_WAIT.toNanos())

@@ -3,6 +3,7 @@ package io.stillpoint.engine.backend;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the failures of one service and decides how long to quarantine it. {@value
@@ -18,7 +19,7 @@ final class CircuitBreakerState {
   static final Duration MAX_QUARANTINE = Duration.ofHours(1);
   static final Duration RESET_AFTER = Duration.ofMinutes(10);
 
-  private final Object service;
+  private final @Nullable Object service;
   private final Deque<Long> recent = new ArrayDeque<>();
   private Duration duration = Duration.ZERO;
   private long until;
@@ -31,11 +32,11 @@ final class CircuitBreakerState {
    *
    * @param service identifies the service; null if it was already removed
    */
-  CircuitBreakerState(Object service) {
+  CircuitBreakerState(@Nullable Object service) {
     this.service = service;
   }
 
-  Object service() {
+  @Nullable Object service() {
     return service;
   }
 

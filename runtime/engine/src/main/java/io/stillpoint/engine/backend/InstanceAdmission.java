@@ -1,8 +1,11 @@
 package io.stillpoint.engine.backend;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.StorageEngine;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +25,7 @@ public final class InstanceAdmission {
   /**
    * Leases an instance for verification. Returns null unless it is connected and awaits admission.
    */
-  public Lease<StorageEngine> lease(String instance) {
+  public @Nullable Lease<StorageEngine> lease(String instance) {
     Registration<StorageEngine> registration = services.storage(instance);
     if (registration == null
         || registration.isAdmitted()
@@ -60,7 +63,7 @@ public final class InstanceAdmission {
   public void reject(Lease<StorageEngine> lease, String reason) {
     LOG.warn("{}", reason);
     lease.registration().reject(reason);
-    services.get(lease.properties().name()).storage().reselect();
+    requireNonNull(services.get(lease.properties().name())).storage().reselect();
     services.notifyListeners(lease.properties().name());
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -140,7 +141,7 @@ public final class InstanceQuarantine {
   }
 
   /** Blocks calls to the current service with the given message, or unblocks them if it is null. */
-  void setQuarantine(String instance, String reason) {
+  void setQuarantine(String instance, @Nullable String reason) {
     Registration<StorageEngine> current = services.storage(instance);
     if (current != null) {
       current.setQuarantine(reason);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Maps optional services of one type to the instances that provide them. Thread safe. */
 final class OptionalServices<S> {
@@ -30,7 +31,7 @@ final class OptionalServices<S> {
    * @param instance the properties from a storage lease, which distinguish instances that share a
    *     name
    */
-  synchronized S get(InstanceProperties instance) {
+  synchronized @Nullable S get(InstanceProperties instance) {
     return instances.entrySet().stream()
         .filter(entry -> entry.getValue().isSameInstance(instance))
         .map(Map.Entry::getKey)

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Holds one registered backend service and tracks whether it may be called. Thread safe. */
 final class Registration<S> {
@@ -10,9 +11,9 @@ final class Registration<S> {
   private final Gate gate = new Gate();
   private volatile InstanceProperties properties;
   private volatile boolean admitted;
-  private volatile String rejection;
-  private volatile String quarantineReason;
-  private volatile String problem;
+  private volatile @Nullable String rejection;
+  private volatile @Nullable String quarantineReason;
+  private volatile @Nullable String problem;
 
   /**
    * Creates a registration.
@@ -21,7 +22,11 @@ final class Registration<S> {
    * @param guarded the wrapper that leases expose
    */
   Registration(
-      S service, S guarded, InstanceProperties properties, String rejection, boolean admitted) {
+      S service,
+      S guarded,
+      InstanceProperties properties,
+      @Nullable String rejection,
+      boolean admitted) {
     this.service = Objects.requireNonNull(service, "service");
     this.guarded = Objects.requireNonNull(guarded, "lent");
     this.properties = Objects.requireNonNull(properties, "properties");
@@ -47,12 +52,12 @@ final class Registration<S> {
   }
 
   /** Returns why the service was rejected, or null. */
-  String rejection() {
+  @Nullable String rejection() {
     return rejection;
   }
 
   /** Returns why the service cannot be called now, or null if it can. */
-  String problem() {
+  @Nullable String problem() {
     return problem;
   }
 
@@ -70,7 +75,7 @@ final class Registration<S> {
     return admitted;
   }
 
-  synchronized void update(InstanceProperties newProperties, String newRejection) {
+  synchronized void update(InstanceProperties newProperties, @Nullable String newRejection) {
     properties = newProperties;
     rejection = newRejection;
     updateProblem();
@@ -94,7 +99,7 @@ final class Registration<S> {
    *
    * @param reason the message for callers, or null to end the quarantine
    */
-  synchronized void setQuarantine(String reason) {
+  synchronized void setQuarantine(@Nullable String reason) {
     quarantineReason = reason;
     updateProblem();
   }

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parks new requests for one instance while its bundle is replaced (RT-3). A parked request has
@@ -28,7 +29,7 @@ public final class RequestSuspension implements AutoCloseable {
   private final CountDownLatch end = new CountDownLatch(1);
 
   /** Null once the suspension has ended. */
-  private Deque<Runnable> parked = new ArrayDeque<>();
+  private @Nullable Deque<Runnable> parked = new ArrayDeque<>();
 
   private long bytes;
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ public final class RequestSuspensions {
   }
 
   /** Returns the active suspension of an instance, or null. Lock-free. */
-  public RequestSuspension find(String instance) {
+  public @Nullable RequestSuspension find(String instance) {
     return suspensions.get(instance);
   }
 

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects one of the services of a type that claim the same instance name. The earliest that is not
@@ -11,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class ServiceCandidates<S> {
   private final List<Registration<S>> registrations = new CopyOnWriteArrayList<>();
-  private volatile Registration<S> current;
+  private volatile @Nullable Registration<S> current;
 
   /** Returns the selected registration, or null. It is a rejected one only if all are rejected. */
-  Registration<S> current() {
+  @Nullable Registration<S> current() {
     return current;
   }
 
@@ -28,7 +29,7 @@ final class ServiceCandidates<S> {
     return List.copyOf(registrations);
   }
 
-  Registration<S> find(S service) {
+  @Nullable Registration<S> find(S service) {
     return registrations.stream()
         .filter(registration -> registration.service() == service)
         .findFirst()
@@ -41,7 +42,7 @@ final class ServiceCandidates<S> {
   }
 
   /** Removes a service and returns its registration, or null if it is unknown. */
-  synchronized Registration<S> remove(S service) {
+  synchronized @Nullable Registration<S> remove(S service) {
     Registration<S> removed = find(service);
     if (removed != null) {
       registrations.remove(removed);

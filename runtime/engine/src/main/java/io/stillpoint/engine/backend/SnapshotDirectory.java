@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backend;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.backend.OnlineCopy;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -97,12 +100,12 @@ public final class SnapshotDirectory {
                 + lease.properties().backend()
                 + ") does not support snapshots.");
       }
-      return guarded.get(engine);
+      return requireNonNull(guarded.get(engine));
     }
   }
 
   /** Returns the limits of an instance, or null while it is unavailable. */
-  private Limits limits(String instance) {
+  private @Nullable Limits limits(String instance) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       return lease.service().limits();
     } catch (ServiceException e) {
@@ -128,7 +131,7 @@ public final class SnapshotDirectory {
                 + ") has no file to copy; export its tables with snapshot:export.");
       }
       SnapshotEngine engine = snapshots.get(lease.properties());
-      return engine == null ? copy : guarded.get(engine).track(copy);
+      return engine == null ? copy : requireNonNull(guarded.get(engine)).track(copy);
     }
   }
 }

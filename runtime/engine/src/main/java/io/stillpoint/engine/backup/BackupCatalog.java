@@ -114,7 +114,7 @@ public final class BackupCatalog {
     return jobs.active(
         job ->
             (job.kind() == BackupJob.Kind.BACKUP || job.kind() == BackupJob.Kind.DELETE)
-                && job.folder().startsWith(prefix));
+                && job.requireFolder().startsWith(prefix));
   }
 
   /** Describes the backup that a job is writing. */

@@ -53,7 +53,7 @@ public record BackupContext(
   BackupStore store(BackupJob job) {
     String bucket = job.get(BackupJob.Parameter.BUCKET);
     return bucket == null
-        ? stores.store(job.get(BackupJob.Parameter.STORE))
+        ? stores.store(job.require(BackupJob.Parameter.STORE))
         : stores.bucket(job.table().account(), bucket);
   }
 

@@ -34,7 +34,7 @@ final class BackupFolder {
     this.context = context;
     this.job = job;
     metadata = new Metadata(context.registry());
-    folder = job.folder();
+    folder = job.requireFolder();
   }
 
   private String publicationName() {
@@ -115,7 +115,7 @@ final class BackupFolder {
   /** Lists a complete backup in the catalog, and deletes the files of other attempts. */
   void register(Manifest manifest) {
     if (job.kind() == BackupJob.Kind.BACKUP) {
-      context.catalog().add(job.get(BackupJob.Parameter.STORE), manifest.info());
+      context.catalog().add(job.require(BackupJob.Parameter.STORE), manifest.info());
     }
     context.onStep().accept(BackupStep.CATALOGED);
     Set<String> data =

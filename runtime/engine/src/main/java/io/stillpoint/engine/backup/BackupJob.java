@@ -12,7 +12,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored record of a backup, restore, import, export or backup deletion.
@@ -96,7 +98,7 @@ public record BackupJob(
   }
 
   /** Returns a copy with a parameter. A null value changes nothing. */
-  public BackupJob with(Parameter name, String value) {
+  public BackupJob with(Parameter name, @Nullable String value) {
     Map<Parameter, String> changed = new HashMap<>(parameters);
     if (value != null) {
       changed.put(name, value);
@@ -109,8 +111,13 @@ public record BackupJob(
   }
 
   /** Returns a parameter, or null if it is absent. */
-  public String get(Parameter name) {
+  public @Nullable String get(Parameter name) {
     return parameters.get(name);
+  }
+
+  /** Returns a parameter that this kind of job always has. */
+  public String require(Parameter name) {
+    return Objects.requireNonNull(get(name), name::name);
   }
 
   public Instant requested() {
@@ -131,7 +138,7 @@ public record BackupJob(
   }
 
   /** Returns the folder of the backup or export that the job works on, or null if there is none. */
-  public String folder() {
+  public @Nullable String folder() {
     String prefix = parameters.getOrDefault(Parameter.PREFIX, "");
     return switch (kind) {
       case BACKUP -> BackupInfo.folder(table.account(), table.name(), id);
@@ -146,8 +153,13 @@ public record BackupJob(
   }
 
   /** Describes this job's backup or export. The origin is null until it is complete. */
+  /** Returns the {@link #folder} of a job that is known to have one. */
+  String requireFolder() {
+    return Objects.requireNonNull(folder(), "folder");
+  }
+
   BackupInfo describe(
-      TableDefinition definition, BackupInfo.Origin origin, long items, long bytes) {
+      TableDefinition definition, BackupInfo.@Nullable Origin origin, long items, long bytes) {
     // The ID of a scheduled job holds its due time, which may be well before its start.
     Instant created =
         origin != null && get(Parameter.SCHEDULE) != null

@@ -11,6 +11,7 @@ import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -136,7 +137,7 @@ abstract class BackupJobHandler implements JobHandler {
     if (helpers.isShutdown()) {
       throw new TransientException("The server is stopping.", failure);
     }
-    String reason = failure.getMessage();
+    String reason = Throwables.message(failure);
     if (!(failure instanceof BackupException
         || failure instanceof StorageException
         || failure instanceof ServiceException)) {

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +33,9 @@ public final class BackupMaintenance {
   private final BackupContext context;
   private final BackupScheduler scheduler;
   private final Scheduler executor;
-  private volatile StoreLocation synced;
+  private volatile @Nullable StoreLocation synced;
   private volatile List<String> problems = List.of();
-  private Future<?> requestedSync;
+  private @Nullable Future<?> requestedSync;
   private Instant nextPurge = Instant.EPOCH;
 
   BackupMaintenance(BackupContext context, BackupScheduler scheduler) {

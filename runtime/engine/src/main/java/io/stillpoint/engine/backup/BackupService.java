@@ -35,6 +35,7 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.hook.StepListener;
@@ -285,7 +286,7 @@ public final class BackupService implements AutoCloseable {
     } catch (ServiceException | TransientException e) {
       if (!(e instanceof ServiceException service
           && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
-        jobs().stop(job.id(), ClientMessages.withCause(e, e.getMessage()));
+        jobs().stop(job.id(), ClientMessages.withCause(e, Throwables.message(e)));
       }
       throw e;
     } finally {
@@ -338,7 +339,7 @@ public final class BackupService implements AutoCloseable {
     StoreLocation store = stores().settings().store();
     if (request.kind() == Kind.EXPORT) {
       context.store(request);
-      BackupStore.requireInside(request.folder());
+      BackupStore.requireInside(request.requireFolder());
     } else if (request.kind() != Kind.IMPORT) {
       requireSharedStore();
     }

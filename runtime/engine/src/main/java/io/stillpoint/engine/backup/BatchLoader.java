@@ -11,6 +11,7 @@ import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.job.transfer.EntryLoader;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.Collection;
@@ -103,7 +104,7 @@ final class BatchLoader {
       Thread.currentThread().interrupt();
       throw new TransientException("The server is stopping.", e);
     } catch (ExecutionException e) {
-      throw Commits.failure(e.getCause());
+      throw Commits.failure(Throwables.cause(e));
     }
   }
 }

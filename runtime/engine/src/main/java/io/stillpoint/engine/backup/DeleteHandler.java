@@ -16,10 +16,10 @@ final class DeleteHandler extends BackupJobHandler {
   @Override
   Step advance() {
     BackupStore store = context.store(job());
-    String folder = job().folder();
+    String folder = job().requireFolder();
     store.delete(folder + Manifest.FILE);
     context.onStep().accept(BackupStep.MANIFEST_DELETED);
-    context.catalog().remove(job().get(BackupJob.Parameter.STORE), folder);
+    context.catalog().remove(job().require(BackupJob.Parameter.STORE), folder);
     List<BackupStore.StoredObject> objects = store.list(folder);
     Deadline until = Deadline.after(STEP_DURATION.multipliedBy(10));
     for (BackupStore.StoredObject object : objects) {

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import io.stillpoint.engine.backup.files.BackupReader;
@@ -28,14 +30,15 @@ final class ItemSources {
       return openImport(job);
     }
     if (job.get(Parameter.SOURCE) == null) {
-      return BackupReader.of(context.store(job), job.folder());
+      return BackupReader.of(context.store(job), job.requireFolder());
     }
-    return archives.open(job.get(Parameter.SOURCE));
+    return archives.open(job.require(Parameter.SOURCE));
   }
 
   private ItemSource openImport(BackupJob job) {
     Path path = job.get(Parameter.PATH) == null ? null : Path.of(job.get(Parameter.PATH));
-    BackupStore store = path == null ? context.store(job) : new DirectoryStore(path.getParent());
+    BackupStore store =
+        path == null ? context.store(job) : new DirectoryStore(requireNonNull(path.getParent()));
     boolean singleFile = path != null && !Files.isDirectory(path);
     String prefix =
         path == null
@@ -57,6 +60,10 @@ final class ItemSources {
                     object ->
                         prefix.isEmpty() || object.key().lastIndexOf('/') + 1 >= prefix.length());
     return new ImportReader(
-        store, objects, useManifests, ImportFormat.decode(job.get(Parameter.FORMAT)), job.table());
+        store,
+        objects,
+        useManifests,
+        ImportFormat.decode(job.require(Parameter.FORMAT)),
+        job.table());
   }
 }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills the table of a restore or import. The table stays CREATING, and so unreachable, until its
@@ -33,11 +34,11 @@ final class LoadHandler extends BackupJobHandler {
   private final ItemSources sources;
   private final JobSlots slots;
   private final Countdown creationDeadline = context.backends().clock().after(CREATION_TIMEOUT);
-  private TableData target;
-  private ItemSource source;
+  private @Nullable TableData target;
+  private @Nullable ItemSource source;
   private int verifiedParts;
-  private SourceCursor cursor;
-  private BatchLoader loader;
+  private @Nullable SourceCursor cursor;
+  private @Nullable BatchLoader loader;
 
   /** The number of items that the table's watermark must cover. */
   private long loadedItems;
@@ -55,13 +56,15 @@ final class LoadHandler extends BackupJobHandler {
 
   @Override
   Step advance() {
-    if (target == null) {
+    if (target == null || source == null) {
       return prepare();
     }
-    if (cursor == null) {
-      return verify();
+    if (cursor == null || loader == null) {
+      return verify(source, target);
     }
-    return cursor.seek(Deadline.after(STEP_DURATION)) ? load() : repeatedWork();
+    return cursor.seek(Deadline.after(STEP_DURATION))
+        ? load(cursor, loader, target)
+        : repeatedWork();
   }
 
   private boolean hasActiveIntent() {
@@ -110,7 +113,7 @@ final class LoadHandler extends BackupJobHandler {
     return CONTINUE;
   }
 
-  private Step verify() {
+  private Step verify(ItemSource source, TableData target) {
     Deadline until = Deadline.after(STEP_DURATION);
     if (!source.prepare(until)) {
       return repeatedWork();
@@ -146,7 +149,7 @@ final class LoadHandler extends BackupJobHandler {
     return CONTINUE;
   }
 
-  private Step load() {
+  private Step load(SourceCursor cursor, BatchLoader loader, TableData target) {
     try {
       loader.load(
           cursor,
@@ -154,11 +157,11 @@ final class LoadHandler extends BackupJobHandler {
           () -> context.onStep().accept(BackupStep.BATCH_LOADED));
     } catch (RuntimeException e) {
       if (!loader.loaded().equals(status().checkpoint())) {
-        checkpoint();
+        checkpoint(loader, target);
       }
       throw e;
     }
-    checkpoint();
+    checkpoint(loader, target);
     context.onStep().accept(BackupStep.CHECKPOINTED);
     if (!cursor.isExhausted()) {
       return CONTINUE;
@@ -176,16 +179,16 @@ final class LoadHandler extends BackupJobHandler {
     return complete();
   }
 
-  private void checkpoint() {
+  private void checkpoint(BatchLoader loader, TableData target) {
     SourceCursor.Checkpoint loaded = loader.loaded();
-    raiseWatermark(loaded.items());
+    raiseWatermark(target, loaded.items());
     save(
         status()
             .withActivity(status().activity().at(loaded.items(), loaded.bytes()))
             .withCheckpoint(loaded, status().fingerprint()));
   }
 
-  private void raiseWatermark(long items) {
+  private void raiseWatermark(TableData target, long items) {
     Watermark watermark = target.watermark("restore", job().id());
     if (watermark.value() < loadedItems || !target.commit(List.of(watermark.raiseTo(items)))) {
       throw new BackupException(

@@ -26,11 +26,13 @@ import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a backup or export. A snapshot does not survive its server, so each attempt reads from the
@@ -44,12 +46,12 @@ final class WriteHandler extends BackupJobHandler {
   private final BackupFolder folder;
   private final String attempt;
   private final Runnable onStarted;
-  private DataFileWriter writer;
-  private ItemSource source;
-  private Supplier<StoredItem> input;
+  private @Nullable DataFileWriter writer;
+  private @Nullable ItemSource source;
+  private @Nullable Supplier<StoredItem> input;
   private Runnable closeInput = () -> {};
-  private TableDefinition definition;
-  private Origin origin;
+  private @Nullable TableDefinition definition;
+  private @Nullable Origin origin;
   private long items;
   private long bytes;
 
@@ -83,7 +85,7 @@ final class WriteHandler extends BackupJobHandler {
       if (committed.isPresent()) {
         return finish(committed.get());
       }
-      prepareWriter();
+      writer = prepareWriter();
     }
     if (input == null) {
       if (!slots.tryAcquire(this)) {
@@ -101,7 +103,7 @@ final class WriteHandler extends BackupJobHandler {
       }
       context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
     }
-    boolean more = copy();
+    boolean more = copy(Objects.requireNonNull(input), writer);
     JobStatus next = status().withActivity(status().activity().at(items, bytes));
     // No attempt resumes from this checkpoint. It shows whether the job gets further than before.
     save(
@@ -113,24 +115,25 @@ final class WriteHandler extends BackupJobHandler {
     }
     closeInput.run();
     Manifest manifest =
-        new Manifest(job().describe(definition, origin, items, bytes), writer.finish());
+        new Manifest(
+            job().describe(Objects.requireNonNull(definition), origin, items, bytes),
+            writer.finish());
     context.onStep().accept(BackupStep.DATA_WRITTEN);
     folder.publish(manifest, attempt, job().revision());
     return finish(manifest);
   }
 
-  private void prepareWriter() {
+  private DataFileWriter prepareWriter() {
     BackupStore store = context.store(job());
     // Confirm ownership after listing. The list then cannot contain the files of a successor.
-    List<BackupStore.StoredObject> abandoned = store.list(job().folder());
+    List<BackupStore.StoredObject> abandoned = store.list(job().requireFolder());
     save(status());
     abandoned.forEach(object -> store.delete(object.key()));
     if (job().kind() == BackupJob.Kind.EXPORT) {
-      store.put(job().folder() + AmazonManifests.STARTED, Bytes.EMPTY);
+      store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);
     }
-    writer =
-        new DataFileWriter(
-            store, job().folder(), attempt, context.stores().settings().gzipLevel(), helpers());
+    return new DataFileWriter(
+        store, job().requireFolder(), attempt, context.stores().settings().gzipLevel(), helpers());
   }
 
   /** Opens the table and returns its estimated item count. */
@@ -142,7 +145,7 @@ final class WriteHandler extends BackupJobHandler {
             .snapshots()
             .openForBackup(table.account(), table.name(), job().kind().label() + " " + job().id());
     closeInput = snapshot::close;
-    input = () -> StoredItem.of(snapshot.next());
+    input = () -> StoredItem.ofNullable(snapshot.next());
     definition = snapshot.definition().withSwap(null, TableLineage.INITIAL);
     if (!definition.id().equals(table.id())) {
       throw tableDeleted();
@@ -177,6 +180,7 @@ final class WriteHandler extends BackupJobHandler {
   }
 
   private long openSource() {
+    ItemSource source = Objects.requireNonNull(this.source);
     SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
     closeInput = cursor::close;
     input = cursor::next;
@@ -188,7 +192,7 @@ final class WriteHandler extends BackupJobHandler {
   }
 
   /** Copies items for one step, evenly spaced if the rate is limited. Returns false at the end. */
-  private boolean copy() {
+  private boolean copy(Supplier<StoredItem> input, DataFileWriter writer) {
     String override = job().get(Parameter.RATE);
     long rate = override == null ? context.stores().settings().rate() : Long.parseLong(override);
     long nanosPerItem = rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / rate;

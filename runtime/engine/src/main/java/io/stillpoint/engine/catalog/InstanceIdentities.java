@@ -1,5 +1,7 @@
 package io.stillpoint.engine.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StaleRevisionException;
@@ -12,6 +14,7 @@ import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.config.IdentityFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +58,7 @@ public final class InstanceIdentities {
   private final ClusterIdentity cluster;
 
   /** Null if the server has no data folder. */
-  private final Path folder;
+  private final @Nullable Path folder;
 
   /** The identities of the durable instances. Changed only while synchronized. */
   private final Map<String, IdentityFile> identities = new ConcurrentHashMap<>();
@@ -72,7 +76,10 @@ public final class InstanceIdentities {
   private volatile boolean homeVerified;
 
   InstanceIdentities(
-      BackendDirectory backends, NameRegistry registry, Supplier<String> home, Path folder) {
+      BackendDirectory backends,
+      NameRegistry registry,
+      Supplier<String> home,
+      @Nullable Path folder) {
     this.backends = backends;
     this.registry = registry;
     this.folder = folder;
@@ -86,7 +93,7 @@ public final class InstanceIdentities {
       }
       saved.putAll(identities);
     } catch (IOException e) {
-      unreadable = Optional.of(e.getMessage());
+      unreadable = Optional.of(Throwables.message(e));
     }
     // A home instance that is replaced on purpose joins the cluster of the remaining instances.
     Optional<String> previous =
@@ -112,11 +119,12 @@ public final class InstanceIdentities {
               instance.name(),
               instance.location(),
               lease.service(),
-              home ? store.service() : null,
+              store == null ? null : store.service(),
               deadline);
       if (problem.isEmpty() && folder != null) {
-        String storeId = home ? assignStoreId(store.service(), deadline) : "";
-        boolean inUse = home && (boundHome().isPresent() || hasTables(store.service(), deadline));
+        String storeId = store != null ? assignStoreId(store.service(), deadline) : "";
+        boolean inUse =
+            store != null && (boundHome().isPresent() || hasTables(store.service(), deadline));
         record(instance, cluster.id(deadline), storeId, inUse);
         if (home) {
           homeVerified = true;
@@ -138,7 +146,7 @@ public final class InstanceIdentities {
       String instance,
       String location,
       StorageEngine storage,
-      CoordinationStore store,
+      @Nullable CoordinationStore store,
       Deadline deadline) {
     if (folder != null) {
       Optional<String> problem =
@@ -164,12 +172,13 @@ public final class InstanceIdentities {
       String home,
       String location,
       StorageEngine storage,
-      CoordinationStore store,
+      @Nullable CoordinationStore store,
       Deadline deadline) {
     IdentityFile bound = boundHome().orElse(null);
     if (bound == null) {
       return Optional.empty();
     }
+    requireNonNull(store, "the home instance has no metadata store");
     boolean same =
         storeId(store, deadline)
             .map(bound.store()::equals)
@@ -183,7 +192,7 @@ public final class InstanceIdentities {
         bound.instance().equals(home)
             ? (location.isEmpty() ? "its database" : location) + " does not hold it"
             : "home=" + home + " in etc/stillpoint.cfg names an instance that does not hold it";
-    return same ? Optional.empty() : Optional.of(bound.refusal(folder, finding));
+    return same ? Optional.empty() : Optional.of(bound.refusal(requireNonNull(folder), finding));
   }
 
   private Optional<String> tablesProblem(
@@ -210,7 +219,7 @@ public final class InstanceIdentities {
                 && storage.tables(deadline).stream()
                     .anyMatch(table -> expected.contains(table.id())))
         ? Optional.empty()
-        : Optional.of(known.refusal(folder, location + " does not hold them"));
+        : Optional.of(known.refusal(requireNonNull(folder), location + " does not hold them"));
   }
 
   /** Returns why a running server cannot make another instance its home, or empty if it can. */
@@ -222,7 +231,10 @@ public final class InstanceIdentities {
     if (isUsed(home)) {
       return Optional.of(
           boundHome()
-              .map(bound -> bound.refusal(folder, "home=" + instance + " names another instance"))
+              .map(
+                  bound ->
+                      bound.refusal(
+                          requireNonNull(folder), "home=" + instance + " names another instance"))
               .orElse("home=" + instance + ": the metadata store on '" + home + "' is in use."));
     }
     if (!backends.admission().isAdmitted(instance)) {
@@ -352,12 +364,12 @@ public final class InstanceIdentities {
               .filter(known -> !known.equals(saved.get(known.instance())))
               .sorted(Comparator.comparing(known -> known.store().isEmpty()))
               .toList()) {
-        file.write(folder);
+        file.write(requireNonNull(folder));
         saved.put(file.instance(), file);
       }
       for (String name : List.copyOf(saved.keySet())) {
         if (!identities.containsKey(name)) {
-          Files.deleteIfExists(IdentityFile.path(folder, name));
+          Files.deleteIfExists(IdentityFile.path(requireNonNull(folder), name));
           saved.remove(name);
         }
       }

@@ -7,6 +7,8 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table as one instance stores it, with the decoded definition. During a swap, the source and the
@@ -18,8 +20,13 @@ public record LocatedTable(String instance, StoredTable stored, TableDefinition 
   }
 
   /** Returns this copy's swap metadata, or null if it is not part of a swap. */
-  public TableSwap swap() {
+  public @Nullable TableSwap swap() {
     return definition.swap();
+  }
+
+  /** Returns the swap of a copy that is known to have a role in one. */
+  public TableSwap requireSwap() {
+    return Objects.requireNonNull(swap(), "swap");
   }
 
   public boolean isLive() {
@@ -46,7 +53,7 @@ public record LocatedTable(String instance, StoredTable stored, TableDefinition 
 
   /** Returns whether this copy has ever held the whole table. */
   public boolean isComplete() {
-    return !hasRole(Role.COPY) || swap().cutoverNumber() > 0;
+    return !hasRole(Role.COPY) || requireSwap().cutoverNumber() > 0;
   }
 
   /**
@@ -54,15 +61,15 @@ public record LocatedTable(String instance, StoredTable stored, TableDefinition 
    * match, because a restore can bring back a target that lacks some of the data.
    */
   public boolean succeeds(LocatedTable old) {
-    if (!isLive() || !old.hasRole(Role.MOVED) || !old.swap().peer().equals(instance)) {
+    if (!isLive() || !old.hasRole(Role.MOVED) || !old.requireSwap().peer().equals(instance)) {
       return false;
     }
-    long cutover = old.swap().cutoverNumber();
+    long cutover = old.requireSwap().cutoverNumber();
     return isActive()
         ? cutoverNumber() >= cutover
         : hasRole(Role.COPY)
-            && swap().id().equals(old.swap().id())
-            && swap().cutoverNumber() == cutover;
+            && requireSwap().id().equals(old.requireSwap().id())
+            && requireSwap().cutoverNumber() == cutover;
   }
 
   /** Returns whether this copy may hold writes that the serving copy does not supersede. */

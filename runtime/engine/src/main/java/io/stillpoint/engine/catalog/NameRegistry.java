@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -45,7 +46,8 @@ public final class NameRegistry {
     this(directory, () -> settings.current().home(), context.getProperty("stillpoint.data"));
   }
 
-  private NameRegistry(BackendDirectory directory, Supplier<String> home, String dataFolder) {
+  private NameRegistry(
+      BackendDirectory directory, Supplier<String> home, @Nullable String dataFolder) {
     this.directory = directory;
     this.home = home;
     identities =
@@ -111,7 +113,8 @@ public final class NameRegistry {
    *
    * @param after the last row of the previous page, or null for the first page
    */
-  public List<TableRegistration> listAll(TableRegistration after, int limit, Deadline deadline) {
+  public List<TableRegistration> listAll(
+      @Nullable TableRegistration after, int limit, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       String afterKey = after == null ? "" : key(after.account(), after.name());
       return lease.service().keyValues().list(COLLECTION, afterKey, limit, deadline).stream()

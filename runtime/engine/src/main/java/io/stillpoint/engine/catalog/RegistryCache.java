@@ -9,6 +9,7 @@ import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +59,7 @@ public final class RegistryCache {
   private volatile boolean hanging;
 
   /** Why the last listing failed although the home instance was serving, or null. */
-  private volatile String failure;
+  private volatile @Nullable String failure;
 
   /** Guarded by {@link #searchLock}. */
   private Deadline nextSearch = Deadline.after(Duration.ZERO);
@@ -110,7 +112,7 @@ public final class RegistryCache {
           LOG.warn(
               "The metadata store on '{}' is unavailable: {}", registry.home(), e.getMessage());
         }
-        failure = e.getMessage();
+        failure = Throwables.message(e);
       }
       throw e;
     }
@@ -127,7 +129,7 @@ public final class RegistryCache {
       registry.lease().close();
       return Optional.ofNullable(failure);
     } catch (ServiceException e) {
-      return Optional.of(e.getMessage());
+      return Optional.of(Throwables.message(e));
     }
   }
 
@@ -146,7 +148,7 @@ public final class RegistryCache {
   }
 
   /** Returns a table's last known instance if that is serving, or else null. Does not block. */
-  String servingInstance(String account, String name) {
+  @Nullable String servingInstance(String account, String name) {
     Listing current = listing;
     String key = key(account, name);
     TableRegistration row = current.found().getOrDefault(key, current.listed().get(key));
@@ -178,7 +180,7 @@ public final class RegistryCache {
         .or(() -> ifLive(search().found().get(key), deadline));
   }
 
-  private Optional<TableRegistration> ifLive(TableRegistration row, Deadline deadline) {
+  private Optional<TableRegistration> ifLive(@Nullable TableRegistration row, Deadline deadline) {
     return Optional.ofNullable(row)
         .filter(known -> locator.follow(known, deadline).filter(LocatedTable::isLive).isPresent());
   }

@@ -121,11 +121,13 @@ public record SwapRecord(
     private static Member decode(AttributeValue value) {
       Map<String, AttributeValue> item = ((AttributeValue.M) value).values();
       return new Member(
-          text(item, "name"),
-          TableId.of(text(item, "table")),
-          text(item, "from"),
-          text(item, "to"),
-          item.containsKey("phase") ? SwapPhase.valueOf(text(item, "phase")) : SwapPhase.PENDING,
+          StoredFields.text(item, "name"),
+          TableId.of(StoredFields.text(item, "table")),
+          StoredFields.text(item, "from"),
+          StoredFields.text(item, "to"),
+          item.containsKey("phase")
+              ? SwapPhase.valueOf(StoredFields.text(item, "phase"))
+              : SwapPhase.PENDING,
           item.get("progress") instanceof AttributeValue.B b ? b.value() : Bytes.EMPTY);
     }
   }
@@ -211,7 +213,7 @@ public record SwapRecord(
    */
   static SwapRecord decode(Bytes value, long revision) {
     Map<String, AttributeValue> item = CanonicalJson.decodeItem(value);
-    long format = number(item, "format");
+    long format = StoredFields.number(item, "format");
     if (format > FORMAT) {
       throw new IllegalArgumentException(
           "Cannot read a swap record in format " + format + "; this version reads " + FORMAT);
@@ -219,25 +221,17 @@ public record SwapRecord(
     List<AttributeValue> members =
         format == SINGLE_TABLE_FORMAT
             ? List.of(new AttributeValue.M(item))
-            : ((AttributeValue.L) item.get("members")).values();
+            : StoredFields.list(item, "members");
     return new SwapRecord(
-        text(item, "id"),
-        text(item, "account"),
+        StoredFields.text(item, "id"),
+        StoredFields.text(item, "account"),
         members.stream().map(Member::decode).toList(),
-        State.decode(text(item, "wish")),
-        number(item, "switches"),
-        Instant.ofEpochMilli(number(item, "began")),
-        Instant.ofEpochMilli(number(item, "changed")),
-        text(item, "problem"),
-        format == SINGLE_TABLE_FORMAT ? "" : text(item, "waitReason"),
+        State.decode(StoredFields.text(item, "wish")),
+        StoredFields.number(item, "switches"),
+        Instant.ofEpochMilli(StoredFields.number(item, "began")),
+        Instant.ofEpochMilli(StoredFields.number(item, "changed")),
+        StoredFields.text(item, "problem"),
+        format == SINGLE_TABLE_FORMAT ? "" : StoredFields.text(item, "waitReason"),
         revision);
-  }
-
-  private static String text(Map<String, AttributeValue> item, String name) {
-    return ((AttributeValue.S) item.get(name)).value();
-  }
-
-  private static long number(Map<String, AttributeValue> item, String name) {
-    return ((AttributeValue.N) item.get(name)).value().longValueExact();
   }
 }

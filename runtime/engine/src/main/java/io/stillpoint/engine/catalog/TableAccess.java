@@ -1,5 +1,7 @@
 package io.stillpoint.engine.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
@@ -22,6 +24,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves table names and leases the tables' storage for the duration of a callback. Thread-safe.
@@ -235,7 +238,9 @@ public final class TableAccess {
             TableAccess::needsReload,
             (opened, failure) -> {
               Map<String, TableHandle> current =
-                  byName(refs, ref -> reload(opened.get(ref.name()), failure, deadline));
+                  byName(
+                      refs,
+                      ref -> reload(requireNonNull(opened.get(ref.name())), failure, deadline));
               return requireOneInstance(requireChanged(opened, current, failure), deadline);
             })
         .run(
@@ -266,12 +271,12 @@ public final class TableAccess {
   }
 
   /** Returns the instance that a table is probably on, or null if unknown. Does not block. */
-  public String expectedInstance(String account, TableRef ref) {
+  public @Nullable String expectedInstance(String account, TableRef ref) {
     return tables.expectedInstance(account, ref.name());
   }
 
   /** Returns a table's handle from the cache, or null if it is not cached. Does not block. */
-  public TableHandle cached(String account, TableRef ref) {
+  public @Nullable TableHandle cached(String account, TableRef ref) {
     return belongsTo(account, ref) ? tables.cached(account, ref.name()) : null;
   }
 

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -90,7 +91,7 @@ public final class TableDirectory {
   }
 
   /** Returns the instance that a table is probably on, or null if unknown. Never blocks. */
-  public String expectedInstance(String account, String name) {
+  public @Nullable String expectedInstance(String account, String name) {
     TableHandle table = cached(account, name);
     return table == null ? registrations.servingInstance(account, name) : table.instance();
   }
@@ -99,7 +100,7 @@ public final class TableDirectory {
    * Returns the handle of an unexpired route, or null if the caller must use {@link #open}. Never
    * blocks.
    */
-  public TableHandle cached(String account, String name) {
+  public @Nullable TableHandle cached(String account, String name) {
     Route route = routes.get(new Name(account, name));
     return route == null || route.expiry().hasPassed() ? null : route.handle();
   }
@@ -108,7 +109,7 @@ public final class TableDirectory {
    * Returns the cached handle, revalidating its route if that has expired. Returns null if there is
    * no valid route.
    */
-  public TableHandle validated(String account, String table) {
+  public @Nullable TableHandle validated(String account, String table) {
     Name name = new Name(account, table);
     Route route = routes.get(name);
     if (route != null && route.expiry().hasPassed()) {
@@ -193,7 +194,7 @@ public final class TableDirectory {
     revalidate(List.copyOf(routes.keySet()), registrations::refresh);
   }
 
-  private Route revalidate(Name name) {
+  private @Nullable Route revalidate(Name name) {
     revalidate(
         List.of(name),
         () -> {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A durable record of a creation, deletion or slow update of a table in progress, with everything
@@ -33,7 +34,7 @@ public record TableIntent(
     TableDefinition definition,
     String instance,
     Instant due,
-    Update update) {
+    @Nullable Update update) {
   /** The DynamoDB operation that an intent represents. */
   public enum Kind {
     CREATE("CreateTable", TableStatus.CREATING, "created"),
@@ -132,16 +133,16 @@ public record TableIntent(
   }
 
   /** Decodes a stored intent, or returns null if it is not a table intent. */
-  static TableIntent of(Intent intent) {
+  static @Nullable TableIntent of(Intent intent) {
     for (Kind kind : Kind.values()) {
       if (kind.operation().equals(intent.kind())) {
         Map<String, AttributeValue> item = CanonicalJson.decodeItem(intent.payload());
         return new TableIntent(
             intent.key(),
             kind,
-            TableDocument.decode(((AttributeValue.B) item.get("document")).value()),
-            ((AttributeValue.S) item.get("instance")).value(),
-            Instant.ofEpochMilli(((AttributeValue.N) item.get("due")).value().longValueExact()),
+            TableDocument.decode(StoredFields.bytes(item, "document")),
+            StoredFields.text(item, "instance"),
+            Instant.ofEpochMilli(StoredFields.number(item, "due")),
             kind == Kind.UPDATE ? decodeUpdate(item) : null);
       }
     }
@@ -150,8 +151,8 @@ public record TableIntent(
 
   private static Update decodeUpdate(Map<String, AttributeValue> item) {
     return new Update(
-        ((AttributeValue.S) item.get("operation")).value(),
-        JsonFields.parse(((AttributeValue.B) item.get("request")).value()).object(),
-        ((AttributeValue.N) item.get("revision")).value().longValueExact());
+        StoredFields.text(item, "operation"),
+        JsonFields.parse(StoredFields.bytes(item, "request")).object(),
+        StoredFields.number(item, "revision"));
   }
 }

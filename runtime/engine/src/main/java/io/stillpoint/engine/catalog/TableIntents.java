@@ -1,5 +1,7 @@
 package io.stillpoint.engine.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Intents;
@@ -40,7 +42,7 @@ public final class TableIntents {
                   deadline);
       // Only table intents use this scope, so the holder always decodes.
       return result instanceof Intents.BeginResult.Busy busy
-          ? Optional.of(TableIntent.of(busy.holder()))
+          ? Optional.of(requireNonNull(TableIntent.of(busy.holder())))
           : Optional.empty();
     }
   }

@@ -13,6 +13,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap.Role;
+import io.stillpoint.protocol.error.Throwables;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -45,7 +46,7 @@ public final class TableLocator {
         copies.apply(instance).filter(copy -> copy.cutoverNumber() >= cutoverNumber);
     if (registered.isPresent() && registered.get().hasRole(Role.MOVED)) {
       return copies
-          .apply(registered.get().swap().peer())
+          .apply(registered.get().requireSwap().peer())
           .filter(peer -> peer.succeeds(registered.get()));
     }
     return registered.filter(LocatedTable::isActive);
@@ -105,9 +106,11 @@ public final class TableLocator {
     }
     TableLineage lineage =
         new TableLineage(
-            target.swap().cutoverNumber(), target.definition().lineage().scanOrderSince());
+            target.requireSwap().cutoverNumber(), target.definition().lineage().scanOrderSince());
     return alter(
-        target, target.definition().withSwap(target.swap().with(Role.SERVES), lineage), deadline);
+        target,
+        target.definition().withSwap(target.requireSwap().with(Role.SERVES), lineage),
+        deadline);
   }
 
   /** Reads a table from one instance, whether or not that copy may serve. */
@@ -136,7 +139,7 @@ public final class TableLocator {
               .service()
               .alter(definition.id(), revision, document, definition.spaces(), deadline));
     } catch (TableNotFoundException | TableInUseException e) {
-      throw new StaleRevisionException(e.getMessage(), 0);
+      throw new StaleRevisionException(Throwables.message(e), 0);
     }
   }
 

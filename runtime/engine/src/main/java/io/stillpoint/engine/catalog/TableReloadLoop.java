@@ -1,5 +1,7 @@
 package io.stillpoint.engine.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.support.concurrent.Stages;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -7,6 +9,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats an asynchronous attempt until it no longer fails because of outdated table handles.
@@ -22,9 +25,9 @@ final class TableReloadLoop<H, T> {
   private final BiFunction<H, RuntimeException, H> reload;
 
   /** Loads the handles for the next attempt. Blocks. */
-  private Supplier<H> loader;
+  private @Nullable Supplier<H> loader;
 
-  private T result;
+  private @Nullable T result;
 
   /**
    * Creates a loop.
@@ -46,12 +49,12 @@ final class TableReloadLoop<H, T> {
    * Starts on the calling thread with the cached handles or, if they are null, runs {@code open} on
    * a worker first.
    */
-  CompletionStage<T> run(H cached, Supplier<H> open) {
+  CompletionStage<T> run(@Nullable H cached, Supplier<H> open) {
     loader = cached == null ? open : null;
     return Stages.loop(
             () ->
                 loader == null
-                    ? attempt(cached)
+                    ? attempt(requireNonNull(cached))
                     : Stages.offload(workers, loader).thenCompose(this::attempt))
         .thenApply(done -> result);
   }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.SpaceSize;
@@ -10,6 +12,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +67,7 @@ public final class TableSizes {
   }
 
   /** A cached result. {@code sizes} is null if no measurement has succeeded yet. */
-  private record Measurement(Sizes sizes, TableLineage lineage, long staleAtNanos) {}
+  private record Measurement(@Nullable Sizes sizes, TableLineage lineage, long staleAtNanos) {}
 
   public TableSizes(BackendDirectory backends, Executor executor) {
     this(backends, executor, TIMEOUT);
@@ -96,11 +100,11 @@ public final class TableSizes {
     try {
       FutureTask<Measurement> measurement = startOrJoin(table);
       long wait = Math.max(0, waitDeadline.remainingNanos());
-      return Optional.of(measurement.get(wait, TimeUnit.NANOSECONDS).sizes());
+      return Optional.of(requireNonNull(measurement.get(wait, TimeUnit.NANOSECONDS).sizes()));
     } catch (TimeoutException | RejectedExecutionException e) {
       return Optional.ofNullable(last).map(Measurement::sizes);
     } catch (ExecutionException e) {
-      LOG.info("Cannot measure table '{}': {}", table.name(), e.getCause().getMessage());
+      LOG.info("Cannot measure table '{}': {}", table.name(), Throwables.cause(e).getMessage());
       return Optional.ofNullable(last).map(Measurement::sizes);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
@@ -87,7 +89,8 @@ final class WriteBarrier {
 
   private TableHandle poll(TableHandle paused, Deadline deadline) {
     TableDefinition definition = paused.definition();
-    Deadline limit = Deadline.after(backends.pauseBudget(paused.instance(), definition.swap()));
+    Deadline limit =
+        Deadline.after(backends.pauseBudget(paused.instance(), requireNonNull(definition.swap())));
     for (int polls = 1; ; polls++) {
       TableHandle current = tables.cached(definition.account(), definition.name());
       if (current == null || current.equals(paused)) {
@@ -109,7 +112,9 @@ final class WriteBarrier {
 
   private void resumeWrites(TableHandle paused, Deadline deadline) {
     TableDefinition definition =
-        paused.definition().withSwap(paused.definition().swap().with(TableSwap.Role.SERVES));
+        paused
+            .definition()
+            .withSwap(requireNonNull(paused.definition().swap()).with(TableSwap.Role.SERVES));
     try (Lease<StorageEngine> lease = backends.lease(paused.instance(), deadline)) {
       tables.update(
           lease

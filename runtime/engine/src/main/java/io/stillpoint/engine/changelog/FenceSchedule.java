@@ -29,6 +29,8 @@ final class FenceSchedule {
 
   FenceSchedule(EngineClock clock) {
     this.clock = clock;
+    due = clock.after(INTERVAL);
+    dueDuringSwap = clock.after(INTERVAL_DURING_SWAP);
   }
 
   /**

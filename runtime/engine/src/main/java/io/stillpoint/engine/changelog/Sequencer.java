@@ -14,6 +14,7 @@ import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -131,7 +132,7 @@ public final class Sequencer {
       return remaining;
     } catch (OutcomeUnknownException e) {
       // Either outcome leaves a valid log, so the caller can safely retry.
-      throw new TransientException(e.getMessage(), e);
+      throw new TransientException(Throwables.message(e), e);
     } finally {
       queue.lock.unlock();
     }

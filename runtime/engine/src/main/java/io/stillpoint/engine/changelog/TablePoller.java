@@ -12,12 +12,12 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -163,7 +163,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
           tasks.remove(table.id(), previous);
           return;
         }
-        problem = Objects.requireNonNullElse(e.getMessage(), e.toString());
+        problem = Throwables.message(e);
         if (previous.problem().isEmpty() && !timer.isClosed()) {
           LOG.info("The {} of table '{}' will retry: {}", name, table.name(), e.toString());
         }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.item.read.CollectionSizes;
@@ -88,7 +90,7 @@ public final class CollectionMetrics {
       out.object().name("ItemCollectionKey").object();
       out.name(hash.name()).value(KeyCodec.decode(hash.type(), partition)).endObject();
       // The API Reference makes the estimate optional.
-      OptionalLong bytes = estimates.get(write);
+      OptionalLong bytes = requireNonNull(estimates.get(write));
       if (bytes.isPresent()) {
         long low = bytes.getAsLong() / GIGABYTE;
         out.name("SizeEstimateRangeGB").array();

@@ -9,6 +9,7 @@ import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.expression.ExpressionCache;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.model.ExpressionAttributes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The executors and caches that the item, query, batch and transaction operations share.
@@ -27,7 +28,8 @@ public record DataPlane(
   }
 
   /** Binds a projection that is the only expression of its request. Returns null for null. */
-  public Projection bindProjection(Expression source, ExpressionAttributes attributes) {
+  public @Nullable Projection bindProjection(
+      @Nullable Expression source, ExpressionAttributes attributes) {
     RequestExpressions binder = binder(attributes);
     Projection projection = binder.projection(source);
     binder.requireAllUsed();

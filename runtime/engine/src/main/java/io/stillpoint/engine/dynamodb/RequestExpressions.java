@@ -11,6 +11,7 @@ import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.expression.UpdateProgram;
 import io.stillpoint.protocol.model.ExpressionAttributes;
 import io.stillpoint.protocol.model.ReturnValuesOnConditionCheckFailure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Binds the expressions of one request to its placeholders, and tracks which placeholders they use.
@@ -26,25 +27,25 @@ public final class RequestExpressions {
   }
 
   /** Binds the expression, or returns null if the source is null. */
-  public Condition condition(ExpressionKind kind, Expression source) {
+  public @Nullable Condition condition(ExpressionKind kind, @Nullable Expression source) {
     return source == null ? null : cache.condition(kind, source, placeholders);
   }
 
   /** Binds a {@code ConditionExpression}. Null yields a precondition that is always met. */
   public Precondition precondition(
-      Expression source, ReturnValuesOnConditionCheckFailure onFailure) {
+      @Nullable Expression source, ReturnValuesOnConditionCheckFailure onFailure) {
     return new Precondition(
         condition(ExpressionKind.CONDITION, source),
         onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);
   }
 
   /** Binds the expression, or returns null if the source is null. */
-  public Projection projection(Expression source) {
+  public @Nullable Projection projection(@Nullable Expression source) {
     return source == null ? null : cache.projection(source, placeholders);
   }
 
   /** Binds the expression, or returns null if the source is null. */
-  public UpdateProgram update(Expression source) {
+  public @Nullable UpdateProgram update(@Nullable Expression source) {
     return source == null ? null : cache.update(source, placeholders);
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.job;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.JobQueue.Claim;
@@ -8,8 +10,9 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
-import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +33,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   private JobProgress progress;
   private boolean saved = true;
   private Countdown renewal;
-  private Bytes result;
+  private @Nullable Bytes result;
 
   /** Whether a step has failed. The handler may then be inconsistent, so it runs no more steps. */
   private boolean failed;
@@ -78,7 +81,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
       }
     } catch (StorageException | ServiceException e) {
       LOG.info("Job {} will be retried: {}", id(), e.getMessage());
-      next = handleFailure(stepping, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+      next = handleFailure(stepping, Throwables.message(e));
     } catch (RuntimeException | Error e) {
       // Also catch Error: without another run, the job would stall and keep its slot forever.
       LOG.error("Job {} failed unexpectedly", id(), e);
@@ -137,7 +140,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   }
 
   /** Saves progress. Returns the delay before the next run, or null if the job was lost. */
-  private Duration save() {
+  private @Nullable Duration save() {
     ClaimStatus ownership;
     try (Lease<CoordinationStore> store = runner.leaseStore()) {
       ownership =
@@ -161,9 +164,12 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   }
 
   /** Stores the result. Returns null, because no further run is needed. */
-  private Duration complete() {
+  private @Nullable Duration complete() {
     try (Lease<CoordinationStore> store = runner.leaseStore()) {
-      if (!store.service().jobs().complete(claim.token(), result, JobRunner.defaultDeadline())) {
+      if (!store
+          .service()
+          .jobs()
+          .complete(claim.token(), requireNonNull(result), JobRunner.defaultDeadline())) {
         LOG.info("Job {} was taken over before this server could complete it", id());
       }
     }
@@ -204,7 +210,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
    *
    * @return the delay before the next run, or null if this server no longer holds the job
    */
-  private Duration handleFailure(boolean stepping, String reason) {
+  private @Nullable Duration handleFailure(boolean stepping, String reason) {
     problem = reason;
     if (!stepping) {
       return JobRunner.RETRY_DELAY;
@@ -221,7 +227,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   }
 
   /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */
-  private Duration releaseForRetry() {
+  private @Nullable Duration releaseForRetry() {
     if (save() != null) {
       Duration delay = runner.retryDelay(id());
       if (release(delay)) {

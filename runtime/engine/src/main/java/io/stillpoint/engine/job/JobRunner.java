@@ -1,5 +1,7 @@
 package io.stillpoint.engine.job;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
@@ -122,7 +124,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
     // Remove first, so that a concurrent submission triggers another attempt.
     Bytes payload = pending.remove(name);
     try {
-      add(name, payload);
+      add(name, requireNonNull(payload));
       wake();
     } catch (StorageException | ServiceException e) {
       LOG.info("Cannot add job {}; will retry: {}", name, e.getMessage());

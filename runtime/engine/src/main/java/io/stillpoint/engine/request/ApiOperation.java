@@ -3,6 +3,7 @@ package io.stillpoint.engine.request;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Every operation of DynamoDB and DynamoDB Streams, implemented or not, with its access rule. The
@@ -108,7 +109,7 @@ public enum ApiOperation {
   }
 
   /** Returns the operation with a name such as {@code GetItem}, or null if there is none. */
-  public static ApiOperation find(String apiName) {
+  public static @Nullable ApiOperation find(String apiName) {
     return BY_NAME.get(apiName);
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.request;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the sender of a request.
@@ -10,7 +11,7 @@ import java.util.Objects;
  *     reached this server
  * @param grant the permissions of the key that signed the request; null if it is not authenticated
  */
-public record Caller(String account, String host, Grant grant) {
+public record Caller(String account, String host, @Nullable Grant grant) {
   /** The account of all requests when no access keys are configured (DDB-10). */
   public static final String DEFAULT_ACCOUNT = "000000000000";
 

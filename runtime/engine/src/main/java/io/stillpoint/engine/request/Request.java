@@ -2,6 +2,7 @@ package io.stillpoint.engine.request;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A DynamoDB request, independent of its transport.
@@ -12,7 +13,8 @@ import java.util.Objects;
  * @param id the request ID, which appears in the response and in logs
  * @param envelope carries the signature; null if there is none to verify
  */
-public record Request(Caller caller, String operation, Bytes body, String id, Envelope envelope) {
+public record Request(
+    Caller caller, String operation, Bytes body, String id, @Nullable Envelope envelope) {
   public Request {
     Objects.requireNonNull(caller, "caller");
     Objects.requireNonNull(operation, "operation");

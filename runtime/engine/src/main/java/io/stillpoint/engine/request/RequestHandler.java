@@ -1,6 +1,7 @@
 package io.stillpoint.engine.request;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -25,7 +26,7 @@ public interface RequestHandler {
    *
    * @return the error to send instead of calling {@code handle}, or null to continue
    */
-  default Response checkHeaders(Request request) {
+  default @Nullable Response checkHeaders(Request request) {
     return null;
   }
 

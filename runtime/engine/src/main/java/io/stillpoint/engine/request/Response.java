@@ -2,6 +2,7 @@ package io.stillpoint.engine.request;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A DynamoDB response, independent of its transport.
@@ -10,7 +11,7 @@ import java.util.Objects;
  * @param body a JSON object; for an error it contains {@code __type} and the message
  * @param onRelease frees the memory reserved for the body; null if none is reserved
  */
-public record Response(int status, Bytes body, Runnable onRelease) {
+public record Response(int status, Bytes body, @Nullable Runnable onRelease) {
   public Response {
     Objects.requireNonNull(body, "body");
   }

@@ -97,7 +97,7 @@ final class ChangeLogMutants {
                 "DDB-6/swap")
             .edit(
                 "table/swap/SwappedTable.java",
-                "source.definition().setting(ChangeLogSettings.SETTING).isEmpty()",
+                "source().definition().setting(ChangeLogSettings.SETTING).isEmpty()",
                 "true"));
   }
 }

@@ -108,7 +108,7 @@ final class SwapMutants {
                 "promotes a restored incomplete copy",
                 RECOVERY + "doesNotPromoteTargetRestoredAtCommitPoint",
                 "RT-5/fails-closed")
-            .edit("catalog/LocatedTable.java", "swap().cutoverNumber() == cutover", "true")
+            .edit("catalog/LocatedTable.java", "requireSwap().cutoverNumber() == cutover", "true")
             .edit("catalog/LocatedTable.java", "cutoverNumber() >= cutover", "true"),
         Mutant.ofEngine(
                 "keeps routes forever",
@@ -117,7 +117,7 @@ final class SwapMutants {
             .edit(
                 "catalog/TableDirectory.java",
                 "new Route(toHandle(located), expiry)",
-                "new Route(toHandle(located), Deadline.after(Duration.ofDays(1)))")
+                "new Route(toHandle(located), registry.clock().after(Duration.ofDays(1)))")
             .edit("catalog/TableDirectory.java", "new Route(route.handle(), expiry)", "route"),
         Mutant.ofEngine(
                 "serves a copy below the registered cutover number",

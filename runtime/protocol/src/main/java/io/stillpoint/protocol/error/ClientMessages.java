@@ -68,7 +68,7 @@ public final class ClientMessages {
     if (failure instanceof LimitExceededException
         || failure instanceof UnsupportedException
         || failure instanceof TableInUseException) {
-      return failure.getMessage();
+      return Throwables.message(failure);
     }
     if (failure.getCause() instanceof Source source) {
       return source.clientMessage();
@@ -80,8 +80,8 @@ public final class ClientMessages {
       return "Internal server error.";
     }
     return failure instanceof TransientException
-        ? unavailable(failure.getMessage())
-        : instanceIn(failure.getMessage()) + " failed.";
+        ? unavailable(Throwables.message(failure))
+        : instanceIn(Throwables.message(failure)) + " failed.";
   }
 
   /** Reduces a backend's reason for a temporary failure to the instance that it names. */

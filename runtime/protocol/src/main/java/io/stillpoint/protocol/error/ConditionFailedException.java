@@ -1,14 +1,15 @@
 package io.stillpoint.protocol.error;
 
 import io.stillpoint.api.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** Signals that a condition expression evaluated to false. Nothing was written. */
 public final class ConditionFailedException extends ServiceException {
   private static final long serialVersionUID = 1L;
 
-  private final transient Bytes item;
+  private final transient @Nullable Bytes item;
 
-  public ConditionFailedException(Bytes item) {
+  public ConditionFailedException(@Nullable Bytes item) {
     super(ErrorType.CONDITIONAL_CHECK_FAILED, "The conditional request failed");
     this.item = item;
   }
@@ -16,7 +17,7 @@ public final class ConditionFailedException extends ServiceException {
   /**
    * Returns the stored item as canonical JSON, or null if it does not exist or was not requested.
    */
-  public Bytes item() {
+  public @Nullable Bytes item() {
     return item;
   }
 }

@@ -31,7 +31,7 @@ public class ServiceException extends RuntimeException implements ClientMessages
 
   /** Converts a failure to an error, keeping its messages for operators and clients apart. */
   public static ServiceException of(ErrorType type, RuntimeException failure) {
-    return new ServiceException(type, failure.getMessage(), ClientMessages.choose(failure));
+    return new ServiceException(type, Throwables.message(failure), ClientMessages.choose(failure));
   }
 
   @Override

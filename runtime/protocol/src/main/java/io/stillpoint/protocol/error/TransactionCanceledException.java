@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Signals that a transaction was not applied, and gives a reason for each action. */
 public final class TransactionCanceledException extends ServiceException {
@@ -22,18 +23,18 @@ public final class TransactionCanceledException extends ServiceException {
    * @param item the item that failed the condition, as canonical JSON; null if absent or not
    *     requested
    */
-  public record Reason(String code, String message, Bytes item) {
+  public record Reason(String code, @Nullable String message, @Nullable Bytes item) {
     public static final Reason NONE = new Reason("None", null, null);
     public static final Reason CONFLICT =
         new Reason("TransactionConflict", "Transaction is ongoing for the item", null);
 
     /** Converts an action's error to a reason. Null yields {@link #NONE}. */
-    public static Reason of(ServiceException error) {
+    public static Reason of(@Nullable ServiceException error) {
       if (error == null) {
         return NONE;
       }
       if (error instanceof ConditionFailedException condition) {
-        return new Reason("ConditionalCheckFailed", error.getMessage(), condition.item());
+        return new Reason("ConditionalCheckFailed", Throwables.message(error), condition.item());
       }
       String code =
           switch (error.type()) {

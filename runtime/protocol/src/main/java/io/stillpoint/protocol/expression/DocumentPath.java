@@ -3,6 +3,7 @@ package io.stillpoint.protocol.expression;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document path with its name placeholders resolved. The first element is always an attribute.
@@ -44,7 +45,7 @@ record DocumentPath(List<Element> elements) {
   }
 
   /** Returns the item's value at this path, or null if there is none. */
-  AttributeValue valueIn(Map<String, AttributeValue> item) {
+  @Nullable AttributeValue valueIn(Map<String, AttributeValue> item) {
     AttributeValue value = item.get(topLevel());
     for (int i = 1; i < elements.size() && value != null; i++) {
       value = child(value, elements.get(i));
@@ -52,7 +53,7 @@ record DocumentPath(List<Element> elements) {
     return value;
   }
 
-  private static AttributeValue child(AttributeValue parent, Element element) {
+  private static @Nullable AttributeValue child(AttributeValue parent, Element element) {
     if (element instanceof Attribute attribute) {
       return parent instanceof AttributeValue.M map ? map.values().get(attribute.name()) : null;
     }

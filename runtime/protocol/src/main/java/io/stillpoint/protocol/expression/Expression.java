@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.expression;
 
+import org.jspecify.annotations.Nullable;
+
 /** An unbound expression: text from a request, or a tree translated from another notation. */
 public sealed interface Expression {
   /** Expression text that has not been parsed. */
@@ -9,7 +11,7 @@ public sealed interface Expression {
   record Tree(Syntax root) implements Expression {}
 
   /** Wraps expression text. Returns null for null. */
-  static Expression of(String text) {
+  static @Nullable Expression of(@Nullable String text) {
     return text == null ? null : new Text(text);
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key range that a Query reads.
@@ -12,4 +13,6 @@ import java.util.List;
  * @param range the condition on that last attribute, or null to read the whole partition
  */
 public record KeyCondition(
-    List<AttributeValue> partition, List<AttributeValue> sortPrefix, RangeCondition range) {}
+    List<AttributeValue> partition,
+    List<AttributeValue> sortPrefix,
+    @Nullable RangeCondition range) {}

@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.expression;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeyAttribute;
@@ -10,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The per-attribute conditions of a KeyConditionExpression, not yet matched against a key schema.
@@ -86,7 +89,7 @@ public final class KeyConditions {
     return values;
   }
 
-  private KeyCondition forSimpleKey(KeyAttribute hash, KeyAttribute range) {
+  private KeyCondition forSimpleKey(KeyAttribute hash, @Nullable KeyAttribute range) {
     if (range == null && byAttribute.size() > 1) {
       throw ServiceException.validation("Query key condition not supported");
     }
@@ -99,12 +102,12 @@ public final class KeyConditions {
     }
     RangeCondition rangeCondition = range == null ? null : condition(range);
     if (rangeCondition == null && byAttribute.size() > 1) {
-      throw missing(range);
+      throw missing(requireNonNull(range));
     }
     return new KeyCondition(hashCondition.operands(), List.of(), rangeCondition);
   }
 
-  private RangeCondition condition(KeyAttribute key) {
+  private @Nullable RangeCondition condition(KeyAttribute key) {
     RangeCondition condition = byAttribute.get(key.name());
     if (condition != null) {
       condition.operands().forEach(operand -> check(key, operand));

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** An operand of a condition or update, with its placeholders resolved. */
 sealed interface Operand {
@@ -17,17 +18,17 @@ sealed interface Operand {
    * @throws ServiceException if an update function receives the wrong type, or a sum is out of
    *     range
    */
-  AttributeValue evaluate(Map<String, AttributeValue> item);
+  @Nullable AttributeValue evaluate(Map<String, AttributeValue> item);
 
   /** Returns the operand's static type, or null if the type depends on the item. */
-  default AttributeValue.Type type() {
+  default AttributeValue.@Nullable Type type() {
     return null;
   }
 
   /** A document path. */
   record Reference(DocumentPath path) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
       return path.valueIn(item);
     }
   }
@@ -48,7 +49,7 @@ sealed interface Operand {
   /** {@code size(argument)}. */
   record Size(Operand argument) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
       return Values.size(argument.evaluate(item));
     }
 
@@ -61,7 +62,7 @@ sealed interface Operand {
   /** {@code if_not_exists(path, otherwise)}. */
   record IfNotExists(DocumentPath path, Operand otherwise) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
       AttributeValue present = path.valueIn(item);
       return present != null ? present : otherwise.evaluate(item);
     }
@@ -70,7 +71,7 @@ sealed interface Operand {
   /** {@code list_append(first, second)}. */
   record ListAppend(Operand first, Operand second) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
       AttributeValue.L head = require(AttributeValue.L.class, first.evaluate(item));
       AttributeValue.L tail = require(AttributeValue.L.class, second.evaluate(item));
       if (head == null || tail == null) {
@@ -85,7 +86,7 @@ sealed interface Operand {
   /** {@code left + right} or {@code left - right}. */
   record Arithmetic(boolean minus, Operand left, Operand right) implements Operand {
     @Override
-    public AttributeValue evaluate(Map<String, AttributeValue> item) {
+    public @Nullable AttributeValue evaluate(Map<String, AttributeValue> item) {
       AttributeValue.N a = require(AttributeValue.N.class, left.evaluate(item));
       AttributeValue.N b = require(AttributeValue.N.class, right.evaluate(item));
       if (a == null || b == null) {
@@ -115,7 +116,8 @@ sealed interface Operand {
   }
 
   /** Casts a value to the required type, passing null through. */
-  private static <T extends AttributeValue> T require(Class<T> type, AttributeValue value) {
+  private static <T extends AttributeValue> @Nullable T require(
+      Class<T> type, @Nullable AttributeValue value) {
     if (value != null && !type.isInstance(value)) {
       throw incorrectType();
     }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a ProjectionExpression whose placeholders have been resolved. Immutable and thread-safe.
@@ -52,7 +53,7 @@ public final class Projection {
     return picked;
   }
 
-  private static AttributeValue pick(AttributeValue from, PathTree paths) {
+  private static @Nullable AttributeValue pick(@Nullable AttributeValue from, PathTree paths) {
     if (from == null || paths.isLeaf()) {
       return from;
     }

@@ -2,6 +2,7 @@ package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of an expression's syntax tree. Trees are immutable and keep placeholders unresolved, so
@@ -112,8 +113,8 @@ public sealed interface Syntax {
    * @param value what to set, add or delete; null for REMOVE
    * @param targetType the type that the target must have if it exists, or null for no such check
    */
-  record Action(Path target, Syntax value, AttributeValue.Type targetType) {
-    public Action(Path target, Syntax value) {
+  record Action(Path target, @Nullable Syntax value, AttributeValue.@Nullable Type targetType) {
+    public Action(Path target, @Nullable Syntax value) {
       this(target, value, null);
     }
   }

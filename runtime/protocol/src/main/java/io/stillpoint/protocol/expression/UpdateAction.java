@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One SET, REMOVE, ADD or DELETE action of an UpdateExpression, with its placeholders resolved. */
 sealed interface UpdateAction {
@@ -32,7 +33,7 @@ sealed interface UpdateAction {
    * @param current the item's value at the target path, or null
    * @throws io.stillpoint.protocol.error.ServiceException if an operand has the wrong type
    */
-  Effect effect(Map<String, AttributeValue> item, AttributeValue current);
+  Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current);
 
   /** Returns whether the action creates the item when it does not exist. */
   boolean createsItem();
@@ -40,7 +41,7 @@ sealed interface UpdateAction {
   /** {@code SET path = value}. */
   record Assign(Operand value) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
+    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
       AttributeValue result = value.evaluate(item);
       return result == null ? new Effect.Missing() : new Effect.Put(result);
     }
@@ -54,7 +55,7 @@ sealed interface UpdateAction {
   /** {@code REMOVE path}. */
   record Remove() implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
+    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
       return new Effect.Remove();
     }
 
@@ -67,7 +68,7 @@ sealed interface UpdateAction {
   /** {@code ADD path value}: adds to a number or set, or stores the value if the path is absent. */
   record Add(AttributeValue value) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
+    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
       if (current == null) {
         return new Effect.Put(value);
       }
@@ -108,7 +109,7 @@ sealed interface UpdateAction {
    */
   record Delete(AttributeValue value) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
+    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
       if (current == null) {
         return new Effect.Keep();
       }
@@ -124,7 +125,7 @@ sealed interface UpdateAction {
       return false;
     }
 
-    private static AttributeValue difference(AttributeValue a, AttributeValue b) {
+    private static @Nullable AttributeValue difference(AttributeValue a, AttributeValue b) {
       if (a instanceof AttributeValue.SS x) {
         List<String> rest = difference(x.values(), ((AttributeValue.SS) b).values());
         return rest.isEmpty() ? null : new AttributeValue.SS(rest);
@@ -147,7 +148,7 @@ sealed interface UpdateAction {
   /** Checks the target's type before an action, with DynamoDB's error for AttributeUpdates. */
   record Typed(AttributeValue.Type type, UpdateAction action) implements UpdateAction {
     @Override
-    public Effect effect(Map<String, AttributeValue> item, AttributeValue current) {
+    public Effect effect(Map<String, AttributeValue> item, @Nullable AttributeValue current) {
       if (current != null && current.type() != type) {
         throw ServiceException.validation("Type mismatch for attribute to update");
       }

@@ -9,8 +9,10 @@ import io.stillpoint.protocol.expression.Syntax.ClauseKind;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compiles a parsed UpdateExpression into an {@link UpdateProgram}.
@@ -79,7 +81,7 @@ final class UpdateBinder {
   }
 
   private static void visit(
-      Syntax operand, Consumer<Syntax.Path> paths, Consumer<Syntax.Value> values) {
+      @Nullable Syntax operand, Consumer<Syntax.Path> paths, Consumer<Syntax.Value> values) {
     if (operand instanceof Syntax.Path path) {
       paths.accept(path);
     } else if (operand instanceof Syntax.Value value) {
@@ -128,13 +130,13 @@ final class UpdateBinder {
   }
 
   private AttributeValue constant(Action action) {
-    return binding.value((Syntax.Value) action.value());
+    return binding.value((Syntax.Value) Objects.requireNonNull(action.value()));
   }
 
   private UpdateAction action(ClauseKind kind, Action action) {
     UpdateAction bound =
         switch (kind) {
-          case SET -> new UpdateAction.Assign(operand(action.value()));
+          case SET -> new UpdateAction.Assign(operand(Objects.requireNonNull(action.value())));
           case REMOVE -> new UpdateAction.Remove();
           case ADD -> new UpdateAction.Add(constant(action));
           case DELETE -> new UpdateAction.Delete(constant(action));

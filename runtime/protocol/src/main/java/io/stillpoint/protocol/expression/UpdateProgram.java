@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies an UpdateExpression whose placeholders have been resolved. Immutable and thread-safe.
@@ -65,7 +66,8 @@ public final class UpdateProgram {
    * @param old the current item, or null if it does not exist
    * @throws ServiceException if a path or operand type is invalid for this item
    */
-  public UpdateResult apply(Map<String, AttributeValue> key, Map<String, AttributeValue> old) {
+  public UpdateResult apply(
+      Map<String, AttributeValue> key, @Nullable Map<String, AttributeValue> old) {
     Projection touched = new Projection(tree, attributes);
     if (old == null && actions.stream().noneMatch(UpdateAction::createsItem)) {
       // Observed in DynamoDB: an update with only REMOVE and DELETE actions does not create an
@@ -115,15 +117,15 @@ public final class UpdateProgram {
     return after;
   }
 
-  private static void addIfPresent(List<AttributeValue> list, AttributeValue value) {
+  private static void addIfPresent(List<AttributeValue> list, @Nullable AttributeValue value) {
     if (value != null) {
       list.add(value);
     }
   }
 
   /** Returns the updated value, or null if the update leaves no value at this path. */
-  private static AttributeValue updateValue(
-      AttributeValue before, PathTree tree, List<Effect> effects) {
+  private static @Nullable AttributeValue updateValue(
+      @Nullable AttributeValue before, PathTree tree, List<Effect> effects) {
     if (tree.isLeaf()) {
       Effect effect = effects.get(tree.pathIndex());
       if (effect instanceof Effect.Put put) {

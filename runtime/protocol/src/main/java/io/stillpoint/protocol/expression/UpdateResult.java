@@ -2,6 +2,7 @@ package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of applying an UpdateExpression to an item.
@@ -14,6 +15,6 @@ import java.util.Map;
  *     list index selects the element now at that position, even if the update shifted the list
  */
 public record UpdateResult(
-    Map<String, AttributeValue> item,
+    @Nullable Map<String, AttributeValue> item,
     Map<String, AttributeValue> updatedOld,
     Map<String, AttributeValue> updatedNew) {}

@@ -5,6 +5,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.Strings;
 import java.util.Arrays;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements DynamoDB's comparison operators and functions (Developer Guide, "Comparison operator
@@ -14,7 +15,7 @@ public final class Values {
   private Values() {}
 
   /** Evaluates {@code a = b}. A missing attribute is not equal to anything. */
-  public static boolean equal(AttributeValue a, AttributeValue b) {
+  public static boolean equal(@Nullable AttributeValue a, @Nullable AttributeValue b) {
     return a != null && a.equals(b);
   }
 
@@ -23,7 +24,7 @@ public final class Values {
    *
    * @return the ordering, or empty if a value is missing, the types differ or the type is unordered
    */
-  public static OptionalInt compare(AttributeValue a, AttributeValue b) {
+  public static OptionalInt compare(@Nullable AttributeValue a, @Nullable AttributeValue b) {
     if (a instanceof AttributeValue.S x && b instanceof AttributeValue.S y) {
       return OptionalInt.of(Strings.compare(x.value(), y.value()));
     }
@@ -45,7 +46,7 @@ public final class Values {
   }
 
   /** Evaluates {@code begins_with(a, b)} for two strings or two binaries. */
-  public static boolean beginsWith(AttributeValue a, AttributeValue b) {
+  public static boolean beginsWith(@Nullable AttributeValue a, @Nullable AttributeValue b) {
     if (a instanceof AttributeValue.S x && b instanceof AttributeValue.S y) {
       return x.value().startsWith(y.value());
     }
@@ -55,7 +56,7 @@ public final class Values {
   }
 
   /** Evaluates {@code contains(a, b)}: a substring, a byte subsequence, or a set or list member. */
-  public static boolean contains(AttributeValue a, AttributeValue b) {
+  public static boolean contains(@Nullable AttributeValue a, @Nullable AttributeValue b) {
     if (a instanceof AttributeValue.L list) {
       return b != null && list.values().contains(b);
     }
@@ -95,7 +96,7 @@ public final class Values {
    * length of the string", but the ExtendDB project observed DynamoDB returning 3 for {@code
    * "é𝄞"}.
    */
-  public static AttributeValue size(AttributeValue a) {
+  public static @Nullable AttributeValue size(@Nullable AttributeValue a) {
     if (a instanceof AttributeValue.S s) {
       return AttributeValue.n(s.value().length());
     }

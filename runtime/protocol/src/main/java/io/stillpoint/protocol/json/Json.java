@@ -2,6 +2,7 @@ package io.stillpoint.protocol.json;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable JSON tree, produced by {@link JsonReader}. Numbers are kept as text, so parsing
@@ -12,7 +13,7 @@ public sealed interface Json {
   /** An object with distinct member names, in document order. */
   record Obj(Map<String, Json> members) implements Json {
     /** Returns a member, or null if it is absent or JSON null. DynamoDB treats the two alike. */
-    public Json get(String name) {
+    public @Nullable Json get(String name) {
       Json value = members.get(name);
       return value == Null.INSTANCE ? null : value;
     }

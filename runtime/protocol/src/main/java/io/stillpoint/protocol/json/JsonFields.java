@@ -2,10 +2,12 @@ package io.stillpoint.protocol.json;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads typed members of a stored JSON object. Malformed input causes an {@code
@@ -19,7 +21,7 @@ public record JsonFields(Json.Obj object) {
       return new JsonFields(JsonReader.parse(json, unlimited));
     } catch (ServiceException e) {
       throw new IllegalArgumentException(
-          e.getMessage().isEmpty() ? "not a valid JSON object" : e.getMessage(), e);
+          Throwables.message(e).isEmpty() ? "not a valid JSON object" : e.getMessage(), e);
     }
   }
 
@@ -54,7 +56,7 @@ public record JsonFields(Json.Obj object) {
         .toList();
   }
 
-  private static <T> T cast(String name, Json value, Class<T> type) {
+  private static <T> T cast(String name, @Nullable Json value, Class<T> type) {
     if (!type.isInstance(value)) {
       throw new IllegalArgumentException("'" + name + "' is missing or has the wrong type");
     }

@@ -7,6 +7,7 @@ import io.stillpoint.format.item.CanonicalJson;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a JSON response. Stored items can be appended as raw bytes, without being parsed.
@@ -99,7 +100,7 @@ public final class JsonWriter {
   }
 
   /** Writes a string member, or nothing if {@code text} is null. */
-  public JsonWriter member(String name, String text) {
+  public JsonWriter member(String name, @Nullable String text) {
     return text == null ? this : name(name).value(text);
   }
 
@@ -112,7 +113,7 @@ public final class JsonWriter {
   }
 
   /** Writes a member in epoch seconds, or nothing if the time is null. */
-  public JsonWriter time(String name, Instant time) {
+  public JsonWriter time(String name, @Nullable Instant time) {
     return time == null ? this : name(name).value(BigDecimal.valueOf(time.toEpochMilli(), 3));
   }
 

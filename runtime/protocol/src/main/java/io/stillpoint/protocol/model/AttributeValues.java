@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.NumberRangeException;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes type-checked JSON into attribute values and enforces DynamoDB's rules (DDB-8): exactly
@@ -104,13 +107,13 @@ public final class AttributeValues {
     if (datatypes != 1) {
       throw new InvalidValueException(datatypes == 0 ? EMPTY : MULTIPLE_TYPES);
     }
-    return value;
+    return requireNonNull(value);
   }
 
   /**
    * Decodes a member such as {@code "S": "text"}, or returns null if its name is not a data type.
    */
-  private static AttributeValue datatype(String type, Json json, int level) {
+  private static @Nullable AttributeValue datatype(String type, Json json, int level) {
     return switch (type) {
       case "S" -> new AttributeValue.S(text(json));
       case "N" -> new AttributeValue.N(number(text(json)));
@@ -214,7 +217,7 @@ public final class AttributeValues {
 
   private static boolean bool(Json json) {
     return json instanceof Json.Str text
-        ? TypeCheck.parseBoolean(text.value())
+        ? requireNonNull(TypeCheck.parseBoolean(text.value()))
         : json == Json.Bool.TRUE;
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.protocol.model;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members that Stillpoint reads from a request for a feature that exists only in AWS.
@@ -12,7 +13,10 @@ import io.stillpoint.protocol.validation.Shape;
  * @param expectedRevision the ExpectedRevisionId of a resource policy, or null
  */
 public record AwsOnlyRequest(
-    TableRef table, String indexName, String action, String expectedRevision) {
+    TableRef table,
+    @Nullable String indexName,
+    @Nullable String action,
+    @Nullable String expectedRevision) {
   /**
    * Decodes a request body, or throws a {@code ServiceException} if it is invalid.
    *

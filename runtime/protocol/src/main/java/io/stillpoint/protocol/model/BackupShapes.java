@@ -12,6 +12,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** Declares and decodes the request members that backup, import and export operations share. */
 final class BackupShapes {
@@ -41,7 +42,7 @@ final class BackupShapes {
   }
 
   /** Decodes epoch seconds, or returns null if the member is absent. */
-  static Instant time(Input input, String name) {
+  static @Nullable Instant time(Input input, String name) {
     if (!input.has(name)) {
       return null;
     }

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated BatchGetItem request with at most 100 keys.
@@ -35,8 +36,8 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
       TableRef table,
       List<Map<String, AttributeValue>> keys,
       boolean consistentRead,
-      Expression projectionExpression,
-      List<String> attributesToGet,
+      @Nullable Expression projectionExpression,
+      @Nullable List<String> attributesToGet,
       ExpressionAttributes attributes) {
     public Keys {
       keys = List.copyOf(keys);
@@ -82,7 +83,7 @@ public record BatchGetItem(List<Keys> tables, ReturnConsumedCapacity returnConsu
     List<Keys> tables = new ArrayList<>();
     int[] count = {0};
     input
-        .structMap("RequestItems")
+        .requiredStructMap("RequestItems")
         .forEach((name, table) -> tables.add(keys(TableRef.of(name), table, count)));
     if (tables.stream().anyMatch(table -> table.attributesToGet() != null)
         && tables.stream()

@@ -77,7 +77,7 @@ public record BatchWriteItem(
    */
   public static BatchWriteItem from(Json.Obj request) {
     Input input = Parameters.validateBatch(request, SHAPE, "BatchWriteItem");
-    Input tables = input.struct("RequestItems");
+    Input tables = input.requiredStruct("RequestItems");
     List<Writes> all = new ArrayList<>();
     int count = 0;
     for (String name : tables.object().members().keySet()) {
@@ -101,9 +101,10 @@ public record BatchWriteItem(
 
   private static Write write(Input request) {
     if (request.has("DeleteRequest")) {
-      return new Delete(request.struct("DeleteRequest").attributes("Key"));
+      return new Delete(request.requiredStruct("DeleteRequest").requiredAttributes("Key"));
     }
-    Map<String, AttributeValue> item = request.struct("PutRequest").attributes("Item");
+    Map<String, AttributeValue> item =
+        request.requiredStruct("PutRequest").requiredAttributes("Item");
     Parameters.checkSize(item);
     return new Put(item);
   }

@@ -11,6 +11,6 @@ public record CreateBackup(TableRef table, String name) {
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static CreateBackup from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    return new CreateBackup(input.table("TableName"), input.text("BackupName"));
+    return new CreateBackup(input.table("TableName"), input.requiredText("BackupName"));
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated CreateTable request.
@@ -29,11 +30,11 @@ public record CreateTable(
     BillingMode billingMode,
     Throughput throughput,
     TableClass tableClass,
-    SseSpecification encryption,
+    @Nullable SseSpecification encryption,
     Map<String, String> tags,
     boolean deletionProtection,
     List<NewIndex> indexes,
-    StreamSpecification stream) {
+    @Nullable StreamSpecification stream) {
   private static final int MAX_LOCAL_INDEXES = 5;
   private static final int MAX_GLOBAL_INDEXES = 20;
 

@@ -42,7 +42,7 @@ public record DescribeStream(
   public static DescribeStream from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     return new DescribeStream(
-        StreamRef.of(input.text("StreamArn")),
+        StreamRef.of(input.requiredText("StreamArn")),
         Objects.requireNonNullElse(input.text("ExclusiveStartShardId"), ""),
         input.clampedInt("Limit", MAX_LIMIT),
         input.has("ShardFilter"));

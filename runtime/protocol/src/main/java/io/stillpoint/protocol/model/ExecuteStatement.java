@@ -7,6 +7,7 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated ExecuteStatement request.
@@ -17,7 +18,7 @@ import io.stillpoint.protocol.validation.Shape;
 public record ExecuteStatement(
     StatementRequest statement,
     int limit,
-    String nextToken,
+    @Nullable String nextToken,
     ReturnConsumedCapacity returnConsumedCapacity) {
   private static final Shape.Struct SHAPE =
       Shape.struct(

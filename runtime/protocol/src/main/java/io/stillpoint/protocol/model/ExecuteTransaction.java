@@ -8,6 +8,7 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated ExecuteTransaction request with 1 to 100 statements.
@@ -16,7 +17,7 @@ import java.util.List;
  */
 public record ExecuteTransaction(
     List<StatementRequest> statements,
-    String clientRequestToken,
+    @Nullable String clientRequestToken,
     ReturnConsumedCapacity returnConsumedCapacity) {
   private static final Shape.Struct SHAPE =
       Shape.struct(

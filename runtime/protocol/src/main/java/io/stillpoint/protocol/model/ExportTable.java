@@ -8,10 +8,15 @@ import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import java.time.Instant;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A validated ExportTableToPointInTime request. The prefix, time and token are null if absent. */
 public record ExportTable(
-    TableRef table, String bucket, String prefix, Instant time, String token) {
+    TableRef table,
+    String bucket,
+    @Nullable String prefix,
+    @Nullable Instant time,
+    @Nullable String token) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "ExportTableToPointInTimeInput",
@@ -46,7 +51,7 @@ public record ExportTable(
 
     return new ExportTable(
         input.table("TableArn"),
-        input.text("S3Bucket"),
+        input.requiredText("S3Bucket"),
         input.text("S3Prefix"),
         time,
         input.text("ClientToken"));

@@ -6,6 +6,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated GetItem request.
@@ -18,7 +19,7 @@ public record GetItem(
     TableRef table,
     Map<String, AttributeValue> key,
     boolean consistentRead,
-    Expression projectionExpression,
+    @Nullable Expression projectionExpression,
     ExpressionAttributes attributes,
     ReturnConsumedCapacity returnConsumedCapacity) {
 
@@ -42,7 +43,7 @@ public record GetItem(
   public static GetItem from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of("AttributesToGet"));
-    Map<String, AttributeValue> key = input.attributes("Key");
+    Map<String, AttributeValue> key = input.requiredAttributes("Key");
     return new GetItem(
         input.table("TableName"),
         key,

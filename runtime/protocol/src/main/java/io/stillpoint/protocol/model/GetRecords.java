@@ -28,6 +28,7 @@ public record GetRecords(ShardIterator iterator, int limit) {
   public static GetRecords from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     return new GetRecords(
-        ShardIterator.parse(input.text("ShardIterator")), input.clampedInt("Limit", MAX_LIMIT));
+        ShardIterator.parse(input.requiredText("ShardIterator")),
+        input.clampedInt("Limit", MAX_LIMIT));
   }
 }

@@ -10,6 +10,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated GetShardIterator request.
@@ -18,7 +19,11 @@ import java.time.Instant;
  * @param timestamp null unless the type is AT_TIMESTAMP
  */
 public record GetShardIterator(
-    StreamRef stream, String shardId, Type type, String sequenceNumber, Instant timestamp) {
+    StreamRef stream,
+    String shardId,
+    Type type,
+    @Nullable String sequenceNumber,
+    @Nullable Instant timestamp) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "GetShardIteratorInput",
@@ -54,7 +59,7 @@ public record GetShardIterator(
   public static GetShardIterator from(Json.Obj request) {
     Instant timestamp = BackupShapes.time(new Input(request), "Timestamp");
     Input input = Input.validate(request, SHAPE);
-    Type type = input.enumValue("ShardIteratorType", Type.class, null);
+    Type type = input.requiredEnumValue("ShardIteratorType", Type.class);
     if ((timestamp != null) != (type == Type.AT_TIMESTAMP)) {
       throw ServiceException.validation(
           "Timestamp must be specified for AT_TIMESTAMP, and for no other ShardIteratorType");
@@ -65,8 +70,8 @@ public record GetShardIterator(
           "Must either specify (1) AT_SEQUENCE_NUMBER or AFTER_SEQUENCE_NUMBER and a SequenceNumber or (2) TRIM_HORIZON or LATEST and no SequenceNumber");
     }
     return new GetShardIterator(
-        StreamRef.of(input.text("StreamArn")),
-        input.text("ShardId"),
+        StreamRef.of(input.requiredText("StreamArn")),
+        input.requiredText("ShardId"),
         type,
         input.text("SequenceNumber"),
         timestamp);

@@ -14,6 +14,7 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The format of the files of an import.
@@ -23,7 +24,7 @@ import java.util.Optional;
  * @param header the CSV columns; empty if the first line of each file names them
  */
 public record ImportFormat(
-    boolean csv, Compression compression, char delimiter, List<String> header) {
+    boolean csv, @Nullable Compression compression, char delimiter, List<String> header) {
   /** The format of exports and backups. */
   public static final ImportFormat EXPORT =
       new ImportFormat(false, Compression.GZIP, ',', List.of());
@@ -58,15 +59,15 @@ public record ImportFormat(
 
   static ImportFormat from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    if (input.text("InputFormat").equals("ION")) {
+    if (input.requiredText("InputFormat").equals("ION")) {
       throw Parameters.unsupported("InputFormat ION");
     }
     Optional<Input> csv =
         Optional.ofNullable(input.struct("InputFormatOptions"))
             .map(options -> options.struct("Csv"));
     return new ImportFormat(
-        input.text("InputFormat").equals("CSV"),
-        input.enumValue("InputCompressionType", Compression.class, null),
+        input.requiredText("InputFormat").equals("CSV"),
+        input.enumValue("InputCompressionType", Compression.class),
         csv.map(options -> options.text("Delimiter")).orElse(",").charAt(0),
         csv.map(options -> options.textList("HeaderList")).orElse(List.of()));
   }

@@ -2,16 +2,22 @@ package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TypeCheck;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A validated ImportTable request. The prefix and token are null if absent. */
 public record ImportTable(
-    CreateTable table, String bucket, String prefix, ImportFormat format, String token) {
+    CreateTable table,
+    String bucket,
+    @Nullable String prefix,
+    ImportFormat format,
+    @Nullable String token) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "ImportTableInput",
@@ -35,10 +41,10 @@ public record ImportTable(
             ? CreateTable.from(parameters)
             : null;
     Input input = Input.validate(request, SHAPE);
-    Input source = input.struct("S3BucketSource");
+    Input source = input.requiredStruct("S3BucketSource");
     return new ImportTable(
-        table,
-        source.text("S3Bucket"),
+        requireNonNull(table),
+        source.requiredText("S3Bucket"),
         source.text("S3KeyPrefix"),
         ImportFormat.from(request),
         input.text("ClientToken"));
@@ -46,7 +52,7 @@ public record ImportTable(
 
   /** Decodes one {@code {"Item":...}} object of an imported file, or throws PutItem's error. */
   public static Map<String, AttributeValue> item(Json.Obj line) {
-    Map<String, AttributeValue> item = Input.validate(line, LINE).attributes("Item");
+    Map<String, AttributeValue> item = Input.validate(line, LINE).requiredAttributes("Item");
     Parameters.checkSize(item);
     return item;
   }

@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
@@ -30,7 +32,8 @@ final class IndexParameters {
   static Map<String, AttributeValue.Type> definitions(Input input) {
     Map<String, AttributeValue.Type> definitions = new LinkedHashMap<>();
     for (Input definition : input.structList("AttributeDefinitions")) {
-      AttributeValue.Type type = AttributeValue.Type.valueOf(definition.text("AttributeType"));
+      AttributeValue.Type type =
+          AttributeValue.Type.valueOf(definition.requiredText("AttributeType"));
       if (definitions.put(definition.text("AttributeName"), type) != null) {
         throw ServiceException.invalidParameter(
             "Duplicate AttributeName in AttributeDefinitions: " + definition.text("AttributeName"));
@@ -65,10 +68,10 @@ final class IndexParameters {
       throw Input.invalid(
           "Both the Hash Key and the Range Key element in the KeySchema have the same name");
     }
-    if (!elements.get(0).text("KeyType").equals("HASH")) {
+    if (!elements.get(0).requiredText("KeyType").equals("HASH")) {
       throw Input.invalid("Invalid KeySchema: The first KeySchemaElement is not a HASH key type");
     }
-    if (elements.size() == 2 && !elements.get(1).text("KeyType").equals("RANGE")) {
+    if (elements.size() == 2 && !elements.get(1).requiredText("KeyType").equals("RANGE")) {
       throw Input.invalid("Invalid KeySchema: The second KeySchemaElement is not a RANGE key type");
     }
     return new KeySchema(
@@ -107,12 +110,12 @@ final class IndexParameters {
   }
 
   private static KeyAttribute attribute(String name, Map<String, AttributeValue.Type> definitions) {
-    return new KeyAttribute(name, definitions.get(name));
+    return new KeyAttribute(name, requireNonNull(definitions.get(name)));
   }
 
   /** Decodes an index's Projection. */
   static Projection projection(Input index) {
-    Input projection = index.struct("Projection");
+    Input projection = index.requiredStruct("Projection");
     String type = projection.text("ProjectionType");
     if (type == null) {
       throw ServiceException.invalidParameter("Unknown ProjectionType: null");
@@ -134,7 +137,7 @@ final class IndexParameters {
   static NewIndex index(Input input, IndexDefinition.Kind kind, KeySchema key) {
     Throughput throughput =
         kind == IndexDefinition.Kind.LOCAL ? Throughput.NONE : TableParameters.throughput(input);
-    return new NewIndex(input.text("IndexName"), kind, key, projection(input), throughput);
+    return new NewIndex(input.requiredText("IndexName"), kind, key, projection(input), throughput);
   }
 
   /** Checks that every attribute definition is used by the key of the table or of an index. */

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Provides typed access to the members of a type-checked request or nested structure. */
 record Input(Json.Obj object) {
@@ -36,21 +38,46 @@ record Input(Json.Obj object) {
   }
 
   /** Returns a string member, or null if it is absent. */
-  String text(String name) {
+  @Nullable String text(String name) {
     return object.get(name) instanceof Json.Str text ? text.value() : null;
+  }
+
+  /** Returns a string member that is known to be present, as are those that the shape requires. */
+  String requiredText(String name) {
+    return Objects.requireNonNull(text(name), name);
+  }
+
+  <E extends Enum<E>> E requiredEnumValue(String name, Class<E> type) {
+    return Enum.valueOf(type, requiredText(name));
+  }
+
+  Input requiredStruct(String name) {
+    return Objects.requireNonNull(struct(name), name);
+  }
+
+  Map<String, Input> requiredStructMap(String name) {
+    return Objects.requireNonNull(structMap(name), name);
+  }
+
+  List<String> requiredTextList(String name) {
+    return Objects.requireNonNull(textList(name), name);
+  }
+
+  Map<String, AttributeValue> requiredAttributes(String name) {
+    return Objects.requireNonNull(attributes(name), name);
   }
 
   /** Returns a boolean member, or the default if it is absent. */
   boolean bool(String name, boolean defaultValue) {
     Json value = object.get(name);
     if (value instanceof Json.Str text) {
-      return TypeCheck.parseBoolean(text.value());
+      return Objects.requireNonNull(TypeCheck.parseBoolean(text.value()));
     }
     return value == null ? defaultValue : value == Json.Bool.TRUE;
   }
 
   /** Returns an integer member, or null if it is absent. */
-  Long number(String name) {
+  @Nullable Long number(String name) {
     return object.get(name) instanceof Json.Num number ? WholeNumber.of(number) : null;
   }
 
@@ -64,16 +91,21 @@ record Input(Json.Obj object) {
 
   /** Returns an enum member, or the default if it is absent. */
   <E extends Enum<E>> E enumValue(String name, Class<E> type, E defaultValue) {
+    return Objects.requireNonNullElse(enumValue(name, type), defaultValue);
+  }
+
+  /** Returns an enum member, or null if it is absent. */
+  <E extends Enum<E>> @Nullable E enumValue(String name, Class<E> type) {
     String text = text(name);
-    return text == null ? defaultValue : Enum.valueOf(type, text);
+    return text == null ? null : Enum.valueOf(type, text);
   }
 
   TableRef table(String name) {
-    return TableRef.of(text(name));
+    return TableRef.of(requiredText(name));
   }
 
   /** Returns a list of strings, or null if the member is absent. */
-  List<String> textList(String name) {
+  @Nullable List<String> textList(String name) {
     if (!(object.get(name) instanceof Json.Arr array)) {
       return null;
     }
@@ -87,7 +119,7 @@ record Input(Json.Obj object) {
   }
 
   /** Returns a nested structure, or null if it is absent. */
-  Input struct(String name) {
+  @Nullable Input struct(String name) {
     return object.get(name) instanceof Json.Obj struct ? new Input(struct) : null;
   }
 
@@ -103,18 +135,18 @@ record Input(Json.Obj object) {
   }
 
   /** Returns a map of structures, or null if the member is absent. */
-  Map<String, Input> structMap(String name) {
+  @Nullable Map<String, Input> structMap(String name) {
     return map(
         name,
         value -> new Input(value instanceof Json.Obj object ? object : new Json.Obj(Map.of())));
   }
 
   /** Returns a map of strings, or null if the member is absent. */
-  Map<String, String> textMap(String name) {
+  @Nullable Map<String, String> textMap(String name) {
     return map(name, value -> value instanceof Json.Str text ? text.value() : "");
   }
 
-  private <V> Map<String, V> map(String name, Function<Json, V> value) {
+  private <V> @Nullable Map<String, V> map(String name, Function<Json, V> value) {
     if (!(object.get(name) instanceof Json.Obj map)) {
       return null;
     }
@@ -128,7 +160,7 @@ record Input(Json.Obj object) {
    *
    * @throws InvalidValueException for the first invalid value
    */
-  Map<String, AttributeValue> attributes(String name) {
+  @Nullable Map<String, AttributeValue> attributes(String name) {
     return object.get(name) instanceof Json.Obj attributes
         ? AttributeValues.decodeAll(attributes)
         : null;

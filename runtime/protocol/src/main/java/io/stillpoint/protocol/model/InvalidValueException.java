@@ -2,6 +2,7 @@ package io.stillpoint.protocol.model;
 
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 
 /**
  * Signals an invalid attribute value. For some parameters DynamoDB adds context to the message,
@@ -23,7 +24,7 @@ final class InvalidValueException extends ServiceException {
 
   /** Creates an exception with the message of {@link #invalidParameter}. */
   static InvalidValueException of(String detail) {
-    return new InvalidValueException(invalidParameter(detail).getMessage());
+    return new InvalidValueException(Throwables.message(invalidParameter(detail)));
   }
 
   /** Creates an exception whose message {@link #withContext} leaves unchanged. */

@@ -11,6 +11,7 @@ import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates Expected, KeyConditions, QueryFilter and ScanFilter to syntax trees (Developer Guide,
@@ -50,14 +51,14 @@ final class LegacyConditions {
   }
 
   /** Returns a write's condition in either style, or null if it has none. */
-  static Expression condition(Input input) {
+  static @Nullable Expression condition(Input input) {
     return input.has("ConditionExpression")
         ? Expression.of(input.text("ConditionExpression"))
         : join(input, translate(input, "Expected", LegacyConditions::expectation));
   }
 
   /** Returns a read's filter in either style, or null if it has none. */
-  static Expression filter(Input input, String parameter) {
+  static @Nullable Expression filter(Input input, String parameter) {
     return input.has("FilterExpression")
         ? Expression.of(input.text("FilterExpression"))
         : join(input, translate(input, parameter, LegacyConditions::comparison));
@@ -66,14 +67,14 @@ final class LegacyConditions {
   /** Returns a query's key condition in either style. One must be present. */
   static Expression keyCondition(Input input) {
     if (input.has("KeyConditionExpression")) {
-      return Expression.of(input.text("KeyConditionExpression"));
+      return new Expression.Text(input.requiredText("KeyConditionExpression"));
     }
     List<Syntax> parts = translate(input, "KeyConditions", LegacyConditions::comparison);
     // Only an index can have more than two key attributes.
     if (parts.isEmpty() || (parts.size() > 2 && !input.has("IndexName"))) {
       throw Input.invalid("Conditions can be of length 1 or 2 only");
     }
-    if (!input.structMap("KeyConditions").values().stream()
+    if (!input.requiredStructMap("KeyConditions").values().stream()
         .allMatch(condition -> operator(condition).isIndexable())) {
       throw Input.invalid("Attempted conditional constraint is not an indexable operation");
     }
@@ -85,12 +86,12 @@ final class LegacyConditions {
     if (!input.has(parameter)) {
       return List.of();
     }
-    return input.structMap(parameter).entrySet().stream()
+    return input.requiredStructMap(parameter).entrySet().stream()
         .map(entry -> translator.apply(entry.getKey(), entry.getValue()))
         .toList();
   }
 
-  private static Expression join(Input input, List<Syntax> parts) {
+  private static @Nullable Expression join(Input input, List<Syntax> parts) {
     String operator = input.text("ConditionalOperator");
     if (operator != null && parts.size() < 2) {
       throw Input.invalid(
@@ -117,7 +118,8 @@ final class LegacyConditions {
     if (hasValue && hasList) {
       throw invalid("Value and AttributeValueList cannot be used together", attribute);
     }
-    ComparisonOperator operator = operator(expected);
+    ComparisonOperator operator =
+        expected.enumValue("ComparisonOperator", ComparisonOperator.class);
     if (operator == null) {
       operator = impliedOperator(attribute, expected);
     } else if (expected.has("Exists")) {
@@ -155,7 +157,7 @@ final class LegacyConditions {
   }
 
   private static ComparisonOperator operator(Input condition) {
-    return condition.enumValue("ComparisonOperator", ComparisonOperator.class, null);
+    return condition.requiredEnumValue("ComparisonOperator", ComparisonOperator.class);
   }
 
   private static List<AttributeValue> decode(List<Input> values) {

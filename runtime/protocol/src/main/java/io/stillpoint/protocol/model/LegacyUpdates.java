@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Translates AttributeUpdates to a syntax tree (API Reference, AttributeValueUpdate). */
 final class LegacyUpdates {
@@ -30,7 +31,7 @@ final class LegacyUpdates {
   private LegacyUpdates() {}
 
   /** Returns a request's update in either style, or null if it has no actions. */
-  static Expression update(Input input) {
+  static @Nullable Expression update(Input input) {
     Map<String, Input> updates = input.structMap("AttributeUpdates");
     if (updates == null || updates.isEmpty()) {
       return Expression.of(input.text("UpdateExpression"));
@@ -50,7 +51,7 @@ final class LegacyUpdates {
       return clause(ClauseKind.REMOVE, target, null, null);
     }
     Syntax.Literal value =
-        new Syntax.Literal(AttributeValues.decode(update.struct("Value").object()));
+        new Syntax.Literal(AttributeValues.decode(update.requiredStruct("Value").object()));
     return switch (action) {
       case "ADD" -> add(target, value);
       case "DELETE" -> delete(target, value);
@@ -86,7 +87,10 @@ final class LegacyUpdates {
   }
 
   private static Clause clause(
-      ClauseKind kind, Syntax.Path target, Syntax value, AttributeValue.Type targetType) {
+      ClauseKind kind,
+      Syntax.Path target,
+      @Nullable Syntax value,
+      AttributeValue.@Nullable Type targetType) {
     return new Clause(kind, List.of(new Syntax.Action(target, value, targetType)));
   }
 }

@@ -9,6 +9,7 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated ListStreams request.
@@ -16,7 +17,7 @@ import io.stillpoint.protocol.validation.Shape;
  * @param table null for all tables
  * @param exclusiveStart null for the first page
  */
-public record ListStreams(TableRef table, StreamRef exclusiveStart, int limit) {
+public record ListStreams(@Nullable TableRef table, @Nullable StreamRef exclusiveStart, int limit) {
   private static final int MAX_LIMIT = 100;
   private static final Shape.Struct SHAPE =
       Shape.struct(

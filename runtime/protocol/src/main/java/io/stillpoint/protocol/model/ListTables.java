@@ -10,6 +10,7 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated ListTables request.
@@ -17,7 +18,7 @@ import io.stillpoint.protocol.validation.Shape;
  * @param exclusiveStartTableName null for the first page
  * @param limit 1 to 100; 100 by default
  */
-public record ListTables(String exclusiveStartTableName, int limit) {
+public record ListTables(@Nullable String exclusiveStartTableName, int limit) {
   private static final int MAX_LIMIT = 100;
 
   private static final Shape.Struct SHAPE =

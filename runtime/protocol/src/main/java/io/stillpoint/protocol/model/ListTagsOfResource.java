@@ -19,7 +19,7 @@ public record ListTagsOfResource(TableRef table) {
     Input input = Input.validate(request, SHAPE);
     TableRef table = TableParameters.resource(input);
     // All tags fit on one page, so no token is ever issued.
-    if (input.has("NextToken") && !input.text("NextToken").isEmpty()) {
+    if (input.has("NextToken") && !input.requiredText("NextToken").isEmpty()) {
       throw ServiceException.invalidParameter("Invalid NextToken");
     }
     return new ListTagsOfResource(table);

@@ -3,6 +3,7 @@ package io.stillpoint.protocol.model;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.expression.Syntax;
 import io.stillpoint.protocol.json.Json;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Validates and decodes parameters that several item operations share. */
 final class Parameters {
@@ -81,7 +83,7 @@ final class Parameters {
   }
 
   /** Returns ProjectionExpression or the translation of AttributesToGet, or null for neither. */
-  static Expression projection(Input input) {
+  static @Nullable Expression projection(Input input) {
     List<String> names = input.textList("AttributesToGet");
     if (names == null) {
       return Expression.of(input.text("ProjectionExpression"));
@@ -147,8 +149,8 @@ final class Parameters {
    * Decodes Select, or returns null if it is absent. SPECIFIC_ATTRIBUTES requires a projection, and
    * every other value forbids one (API Reference, Query).
    */
-  static Select select(Input input) {
-    Select select = input.enumValue("Select", Select.class, null);
+  static @Nullable Select select(Input input) {
+    Select select = input.enumValue("Select", Select.class);
     String parameter = input.has("AttributesToGet") ? "AttributesToGet" : "ProjectionExpression";
     boolean projection = input.has(parameter);
     if (projection && select != null && select != Select.SPECIFIC_ATTRIBUTES) {
@@ -189,11 +191,11 @@ final class Parameters {
    * Decodes ExclusiveStartKey, or returns null if it is absent. DynamoDB prefixes most errors about
    * this parameter, except those about numbers and duplicates.
    */
-  static Map<String, AttributeValue> startKey(Input input) {
+  static @Nullable Map<String, AttributeValue> startKey(Input input) {
     try {
       return input.attributes("ExclusiveStartKey");
     } catch (InvalidValueException e) {
-      String message = e.getMessage();
+      String message = Throwables.message(e);
       boolean standalone =
           List.of(
                   "contains duplicates",

@@ -6,6 +6,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated PutItem request.
@@ -17,7 +18,7 @@ import java.util.Map;
 public record PutItem(
     TableRef table,
     Map<String, AttributeValue> item,
-    Expression conditionExpression,
+    @Nullable Expression conditionExpression,
     ExpressionAttributes attributes,
     ReturnValues returnValues,
     ReturnConsumedCapacity returnConsumedCapacity,
@@ -49,7 +50,7 @@ public record PutItem(
     Input input = Input.validate(request, SHAPE);
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));
-    Map<String, AttributeValue> item = input.attributes("Item");
+    Map<String, AttributeValue> item = input.requiredAttributes("Item");
     ReturnValues returnValues =
         input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE);
     if (returnValues != ReturnValues.NONE && returnValues != ReturnValues.ALL_OLD) {

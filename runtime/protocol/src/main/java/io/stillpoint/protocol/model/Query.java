@@ -6,6 +6,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated Query request.
@@ -19,16 +20,16 @@ import java.util.Map;
  */
 public record Query(
     TableRef table,
-    String indexName,
+    @Nullable String indexName,
     Expression keyConditionExpression,
-    Expression filterExpression,
-    Expression projectionExpression,
+    @Nullable Expression filterExpression,
+    @Nullable Expression projectionExpression,
     ExpressionAttributes attributes,
-    Select select,
+    @Nullable Select select,
     int limit,
     boolean consistentRead,
     boolean scanIndexForward,
-    Map<String, AttributeValue> exclusiveStartKey,
+    @Nullable Map<String, AttributeValue> exclusiveStartKey,
     ReturnConsumedCapacity returnConsumedCapacity) {
 
   private static final Shape.Struct SHAPE =

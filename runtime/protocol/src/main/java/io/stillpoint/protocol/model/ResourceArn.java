@@ -15,7 +15,7 @@ public record ResourceArn(String text, TableRef table, String id) {
     String member = kind + "Arn";
     String text =
         Input.validate(request, Shape.struct("Describe" + kind + "Input", BackupShapes.arn(member)))
-            .text(member);
+            .requiredText(member);
     TableRef table = TableRef.owning(text);
     String id = text.substring(text.lastIndexOf('/') + 1);
     if (table == null

@@ -8,6 +8,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects one page of backups, imports or exports, in ID order.
@@ -15,7 +16,7 @@ import java.util.Objects;
  * @param table null for all tables
  * @param afterId the last ID of the previous page, or empty
  */
-public record ResourceQuery(TableRef table, int limit, String afterId) {
+public record ResourceQuery(@Nullable TableRef table, int limit, String afterId) {
   /**
    * Validates and decodes the named members of a request. The start member ends with a slash and an
    * ID.

@@ -8,13 +8,15 @@ import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TableNames;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated RestoreTableToPointInTime request.
  *
  * @param time null for the latest restorable time
  */
-public record RestoreTableToPointInTime(TableRef source, Instant time, RestoreTarget target) {
+public record RestoreTableToPointInTime(
+    TableRef source, @Nullable Instant time, RestoreTarget target) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "RestoreTableToPointInTimeInput",
@@ -37,7 +39,7 @@ public record RestoreTableToPointInTime(TableRef source, Instant time, RestoreTa
       throw ServiceException.validation(
           "Specify exactly one of SourceTableArn and SourceTableName");
     }
-    if (byArn && !TableNames.isArn(input.text("SourceTableArn"))) {
+    if (byArn && !TableNames.isArn(input.requiredText("SourceTableArn"))) {
       throw ServiceException.validation("Invalid SourceTableArn");
     }
     if (input.bool("UseLatestRestorableTime", false) == (time != null)) {

@@ -64,9 +64,8 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
     Map<String, Json> members = new HashMap<>(source.members());
     members.put("TableName", new Json.Str(table.name()));
     boolean onDemand =
-        overrides
-            .getOrDefault("BillingMode", source.get("BillingMode"))
-            .equals(new Json.Str(TableDefinition.PAY_PER_REQUEST));
+        new Json.Str(TableDefinition.PAY_PER_REQUEST)
+            .equals(overrides.getOrDefault("BillingMode", source.get("BillingMode")));
     String obsolete = onDemand ? "ProvisionedThroughput" : "OnDemandThroughput";
     members.remove(obsolete);
     members.put(

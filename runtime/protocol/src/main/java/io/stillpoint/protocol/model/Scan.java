@@ -10,6 +10,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated Scan request.
@@ -25,14 +26,14 @@ import java.util.Map;
  */
 public record Scan(
     TableRef table,
-    String indexName,
-    Expression filterExpression,
-    Expression projectionExpression,
+    @Nullable String indexName,
+    @Nullable Expression filterExpression,
+    @Nullable Expression projectionExpression,
     ExpressionAttributes attributes,
-    Select select,
+    @Nullable Select select,
     int limit,
     boolean consistentRead,
-    Map<String, AttributeValue> exclusiveStartKey,
+    @Nullable Map<String, AttributeValue> exclusiveStartKey,
     int segment,
     int totalSegments,
     ReturnConsumedCapacity returnConsumedCapacity) {
@@ -102,7 +103,7 @@ public record Scan(
           "The Segment parameter is required but was not present in the request when parameter"
               + " TotalSegments is present");
     }
-    if (segment != null && segment >= total) {
+    if (segment != null && total != null && segment >= total) {
       throw Input.invalid(
           "The Segment parameter is zero-based and must be less than parameter TotalSegments:"
               + " Segment: "

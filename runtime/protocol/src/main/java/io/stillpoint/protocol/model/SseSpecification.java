@@ -6,13 +6,14 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated SSESpecification.
  *
  * @param keyId a KMS key's ID, alias or ARN; null for the default key
  */
-public record SseSpecification(boolean enabled, String keyId) {
+public record SseSpecification(boolean enabled, @Nullable String keyId) {
   static final Shape SHAPE =
       Shape.struct(
           "SSESpecification",
@@ -21,7 +22,7 @@ public record SseSpecification(boolean enabled, String keyId) {
           member("KMSMasterKeyId", Shape.Scalar.STRING, Constraint.maxLength(2048)));
 
   /** Decodes the structure, or returns null for null. */
-  static SseSpecification from(Input input) {
+  static @Nullable SseSpecification from(@Nullable Input input) {
     if (input == null) {
       return null;
     }

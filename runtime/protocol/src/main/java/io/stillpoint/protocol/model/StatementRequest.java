@@ -45,7 +45,7 @@ public record StatementRequest(
       throw ServiceException.invalidParameter("A statement may not be null");
     }
     return new StatementRequest(
-        input.text("Statement"),
+        input.requiredText("Statement"),
         input.structList("Parameters").stream().map(Input::object).toList(),
         consistentRead,
         Parameters.onConditionCheckFailure(input) == ReturnValuesOnConditionCheckFailure.ALL_OLD);

@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
@@ -10,6 +12,7 @@ import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.item.ItemSize;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An item that converts lazily between attributes, canonical JSON and its stored form, so that most
@@ -17,9 +20,9 @@ import java.util.Set;
  */
 public final class StoredItem {
   private final long size;
-  private Map<String, AttributeValue> attributes;
-  private Bytes json;
-  private Bytes entryValue;
+  private @Nullable Map<String, AttributeValue> attributes;
+  private @Nullable Bytes json;
+  private @Nullable Bytes entryValue;
 
   private StoredItem(long size) {
     this.size = size;
@@ -39,11 +42,13 @@ public final class StoredItem {
     return item;
   }
 
-  /** Wraps an entry of the items space without parsing it. Returns null for a null entry. */
+  /** Like {@link #of(Entry)}, but returns null for a null entry. */
+  public static @Nullable StoredItem ofNullable(@Nullable Entry entry) {
+    return entry == null ? null : of(entry);
+  }
+
+  /** Wraps an entry of the items space without parsing it. */
   public static StoredItem of(Entry entry) {
-    if (entry == null) {
-      return null;
-    }
     StoredItem item = new StoredItem(EntryHeader.read(entry.value()).size());
     item.entryValue = entry.value();
     return item;
@@ -74,7 +79,7 @@ public final class StoredItem {
   }
 
   /** Returns one top-level attribute, or null if it is absent, without parsing the others. */
-  public AttributeValue attribute(String name) {
+  public @Nullable AttributeValue attribute(String name) {
     return attributes == null ? CanonicalJson.attribute(json(), name) : attributes.get(name);
   }
 
@@ -82,7 +87,9 @@ public final class StoredItem {
   public Bytes json() {
     if (json == null) {
       json =
-          entryValue != null ? ItemEntry.jsonBytes(entryValue) : CanonicalJson.encode(attributes);
+          entryValue != null
+              ? ItemEntry.jsonBytes(entryValue)
+              : CanonicalJson.encode(requireNonNull(attributes));
     }
     return json;
   }

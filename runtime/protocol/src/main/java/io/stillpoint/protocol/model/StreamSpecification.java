@@ -2,15 +2,16 @@ package io.stillpoint.protocol.model;
 
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.protocol.error.ServiceException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated StreamSpecification of a CreateTable or UpdateTable request.
  *
  * @param viewType null to disable the stream
  */
-public record StreamSpecification(StreamDefinition.ViewType viewType) {
+public record StreamSpecification(StreamDefinition.@Nullable ViewType viewType) {
   /** Returns a request's specification, or null if it has none. */
-  static StreamSpecification from(Input request) {
+  static @Nullable StreamSpecification from(Input request) {
     Input input = request.struct("StreamSpecification");
     if (input == null) {
       return null;
@@ -23,7 +24,7 @@ public record StreamSpecification(StreamDefinition.ViewType viewType) {
           "StreamViewType must be specified when StreamEnabled is true");
     }
     return new StreamSpecification(
-        input.enumValue("StreamViewType", StreamDefinition.ViewType.class, null));
+        input.enumValue("StreamViewType", StreamDefinition.ViewType.class));
   }
 
   public boolean enabled() {

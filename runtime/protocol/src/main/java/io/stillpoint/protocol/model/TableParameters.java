@@ -8,6 +8,7 @@ import io.stillpoint.protocol.validation.ConstraintCheck;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TableNames;
 import io.stillpoint.protocol.validation.TypeCheck;
+import org.jspecify.annotations.Nullable;
 
 /** Validates and decodes parameters that table operations share. */
 final class TableParameters {
@@ -47,7 +48,7 @@ final class TableParameters {
         units(input.struct("WarmThroughput"), "ReadUnitsPerSecond", "WriteUnitsPerSecond"));
   }
 
-  private static Units units(Input setting, String read, String write) {
+  private static Units units(@Nullable Input setting, String read, String write) {
     return setting == null ? Units.UNSET : new Units(units(setting, read), units(setting, write));
   }
 

@@ -4,6 +4,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.validation.TableNames;
 import java.util.Objects;
 import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request's reference to a table, by name or by ARN.
@@ -14,7 +15,8 @@ import java.util.regex.Matcher;
  * @param account the ARN's account, or null if a name was sent; a table in another account is
  *     reported as not found
  */
-public record TableRef(String requested, String name, String region, String account) {
+public record TableRef(
+    String requested, String name, @Nullable String region, @Nullable String account) {
   public TableRef {
     Objects.requireNonNull(requested, "requested");
     Objects.requireNonNull(name, "name");
@@ -32,7 +34,7 @@ public record TableRef(String requested, String name, String region, String acco
    * Returns the table in the ARN of a stream, backup, import or export, which has the form {@code
    * TABLE_ARN/KIND/ID}. Returns null if the text has another form.
    */
-  public static TableRef owning(String arn) {
+  public static @Nullable TableRef owning(String arn) {
     int end = arn.indexOf('/', arn.indexOf('/') + 1);
     return end > 0 && TableNames.isArn(arn.substring(0, end)) ? of(arn.substring(0, end)) : null;
   }

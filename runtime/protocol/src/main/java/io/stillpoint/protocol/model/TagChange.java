@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated TagResource or UntagResource request (Developer Guide, "Tagging restrictions in
@@ -54,7 +55,7 @@ public record TagChange(
   public static TagChange fromUntagResource(Json.Obj request) {
     Input input = Input.validate(request, UNTAG_SHAPE);
     TableRef table = TableParameters.resource(input);
-    List<String> keys = input.textList("TagKeys");
+    List<String> keys = input.requiredTextList("TagKeys");
     if (keys.isEmpty()) {
       throw Input.invalid("Atleast one Tag Key needs to be provided as Input.");
     }
@@ -84,7 +85,7 @@ public record TagChange(
     return Collections.unmodifiableMap(tags);
   }
 
-  private static void checkKey(String key) {
+  private static void checkKey(@Nullable String key) {
     if (key == null || !KEY.matcher(key).matches()) {
       throw Input.invalid("The Tag Key provided is invalid, Key: " + key);
     }

@@ -10,6 +10,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated TransactGetItems request with 1 to 100 reads. The operation checks for duplicate
@@ -26,7 +27,7 @@ public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnCons
   public record Get(
       TableRef table,
       Map<String, AttributeValue> key,
-      String projectionExpression,
+      @Nullable String projectionExpression,
       ExpressionAttributes attributes) {}
 
   public TransactGetItems {
@@ -64,7 +65,9 @@ public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnCons
   public static TransactGetItems from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
     List<Get> gets =
-        input.structList("TransactItems").stream().map(item -> get(item.struct("Get"))).toList();
+        input.structList("TransactItems").stream()
+            .map(item -> get(item.requiredStruct("Get")))
+            .toList();
     return new TransactGetItems(gets, Parameters.consumedCapacity(input));
   }
 
@@ -72,7 +75,7 @@ public record TransactGetItems(List<Get> gets, ReturnConsumedCapacity returnCons
     Parameters.checkExpressions(input, List.of("ProjectionExpression"), List.of());
     return new Get(
         input.table("TableName"),
-        input.attributes("Key"),
+        input.requiredAttributes("Key"),
         input.text("ProjectionExpression"),
         ExpressionAttributes.from(input));
   }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated TransactWriteItems request with 1 to 100 actions. The operation checks for duplicate
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record TransactWriteItems(
     List<Action> actions,
-    String clientRequestToken,
+    @Nullable String clientRequestToken,
     ReturnConsumedCapacity returnConsumedCapacity,
     ReturnItemCollectionMetrics returnItemCollectionMetrics) {
   /** Maximum number of actions in a transaction. */
@@ -32,7 +33,7 @@ public record TransactWriteItems(
     TableRef table();
 
     /** Returns the condition, or null if the action is unconditional. */
-    String conditionExpression();
+    @Nullable String conditionExpression();
 
     ExpressionAttributes attributes();
 
@@ -44,7 +45,7 @@ public record TransactWriteItems(
   public record ConditionCheck(
       TableRef table,
       Map<String, AttributeValue> key,
-      String conditionExpression,
+      @Nullable String conditionExpression,
       ExpressionAttributes attributes,
       ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
       implements Action {}
@@ -53,7 +54,7 @@ public record TransactWriteItems(
   public record Put(
       TableRef table,
       Map<String, AttributeValue> item,
-      String conditionExpression,
+      @Nullable String conditionExpression,
       ExpressionAttributes attributes,
       ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
       implements Action {}
@@ -62,7 +63,7 @@ public record TransactWriteItems(
   public record Delete(
       TableRef table,
       Map<String, AttributeValue> key,
-      String conditionExpression,
+      @Nullable String conditionExpression,
       ExpressionAttributes attributes,
       ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
       implements Action {}
@@ -72,7 +73,7 @@ public record TransactWriteItems(
       TableRef table,
       Map<String, AttributeValue> key,
       String updateExpression,
-      String conditionExpression,
+      @Nullable String conditionExpression,
       ExpressionAttributes attributes,
       ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
       implements Action {}
@@ -144,7 +145,7 @@ public record TransactWriteItems(
     if (given.size() != 1) {
       throw Input.invalid("TransactItems can only contain one of Check, Put, Update or Delete");
     }
-    Input input = item.struct(given.get(0));
+    Input input = item.requiredStruct(given.get(0));
     Parameters.checkExpressions(
         input,
         given.get(0).equals("Update")
@@ -153,7 +154,7 @@ public record TransactWriteItems(
         List.of());
     TableRef table = input.table("TableName");
     Map<String, AttributeValue> attributes =
-        input.attributes(given.get(0).equals("Put") ? "Item" : "Key");
+        input.requiredAttributes(given.get(0).equals("Put") ? "Item" : "Key");
     String condition = input.text("ConditionExpression");
     ExpressionAttributes expression = ExpressionAttributes.from(input);
     ReturnValuesOnConditionCheckFailure onFailure = Parameters.onConditionCheckFailure(input);
@@ -167,7 +168,12 @@ public record TransactWriteItems(
       case "Delete" -> new Delete(table, attributes, condition, expression, onFailure);
       default ->
           new Update(
-              table, attributes, input.text("UpdateExpression"), condition, expression, onFailure);
+              table,
+              attributes,
+              input.requiredText("UpdateExpression"),
+              condition,
+              expression,
+              onFailure);
     };
   }
 }

@@ -33,7 +33,7 @@ public record UpdateContinuousBackups(TableRef table, boolean enabled, int days,
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static UpdateContinuousBackups from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    Input specification = input.struct(SPECIFICATION);
+    Input specification = input.requiredStruct(SPECIFICATION);
     return new UpdateContinuousBackups(
         input.table("TableName"),
         specification.bool("PointInTimeRecoveryEnabled", false),

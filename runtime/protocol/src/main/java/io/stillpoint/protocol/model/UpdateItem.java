@@ -6,6 +6,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated UpdateItem request.
@@ -17,8 +18,8 @@ import java.util.Map;
 public record UpdateItem(
     TableRef table,
     Map<String, AttributeValue> key,
-    Expression updateExpression,
-    Expression conditionExpression,
+    @Nullable Expression updateExpression,
+    @Nullable Expression conditionExpression,
     ExpressionAttributes attributes,
     ReturnValues returnValues,
     ReturnConsumedCapacity returnConsumedCapacity,
@@ -54,7 +55,7 @@ public record UpdateItem(
         input,
         List.of("UpdateExpression", "ConditionExpression"),
         List.of("AttributeUpdates", "Expected", "ConditionalOperator"));
-    Map<String, AttributeValue> key = input.attributes("Key");
+    Map<String, AttributeValue> key = input.requiredAttributes("Key");
     return new UpdateItem(
         input.table("TableName"),
         key,

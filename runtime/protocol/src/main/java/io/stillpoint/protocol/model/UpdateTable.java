@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated UpdateTable request. A null or unset component leaves that setting unchanged.
@@ -24,13 +25,13 @@ import java.util.stream.Stream;
 public record UpdateTable(
     TableRef table,
     Map<String, AttributeValue.Type> definitions,
-    BillingMode billingMode,
+    @Nullable BillingMode billingMode,
     Throughput throughput,
-    TableClass tableClass,
-    SseSpecification encryption,
-    Boolean deletionProtection,
+    @Nullable TableClass tableClass,
+    @Nullable SseSpecification encryption,
+    @Nullable Boolean deletionProtection,
     List<IndexUpdate> indexUpdates,
-    StreamSpecification stream,
+    @Nullable StreamSpecification stream,
     Json.Obj body)
     implements TableChange {
 
@@ -91,7 +92,7 @@ public record UpdateTable(
     List<Input> updates = input.structList("GlobalSecondaryIndexUpdates");
 
     requireAnyChange(input, updates);
-    BillingMode billing = input.enumValue("BillingMode", BillingMode.class, null);
+    BillingMode billing = input.enumValue("BillingMode", BillingMode.class);
     Throughput throughput = TableParameters.throughput(input);
     if (billing == BillingMode.PROVISIONED && !throughput.provisioned().isSet()) {
       throw ServiceException.invalidParameter(
@@ -108,7 +109,7 @@ public record UpdateTable(
         definitions,
         billing,
         throughput,
-        input.enumValue("TableClass", TableClass.class, null),
+        input.enumValue("TableClass", TableClass.class),
         SseSpecification.from(input.struct("SSESpecification")),
         input.has("DeletionProtectionEnabled")
             ? input.bool("DeletionProtectionEnabled", false)
@@ -154,8 +155,8 @@ public record UpdateTable(
             "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create,"
                 + " GlobalSecondaryIndexUpdate.Delete must not be null");
       }
-      Input action = update.struct(given.get(0));
-      String name = action.text("IndexName");
+      Input action = update.requiredStruct(given.get(0));
+      String name = action.requiredText("IndexName");
       if (!names.add(name)) {
         throw ServiceException.invalidParameter(
             "Only one global secondary index update per index is allowed simultaneously."

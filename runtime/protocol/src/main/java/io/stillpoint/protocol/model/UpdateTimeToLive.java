@@ -36,10 +36,10 @@ public record UpdateTimeToLive(TableRef table, String attributeName, boolean ena
    */
   public static UpdateTimeToLive from(Json.Obj request) {
     Input input = TableParameters.validate(request, SHAPE);
-    Input specification = input.struct(SPECIFICATION);
+    Input specification = input.requiredStruct(SPECIFICATION);
     return new UpdateTimeToLive(
         input.table("TableName"),
-        specification.text("AttributeName"),
+        specification.requiredText("AttributeName"),
         specification.bool("Enabled", false),
         request);
   }

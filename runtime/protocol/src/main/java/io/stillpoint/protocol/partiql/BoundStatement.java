@@ -9,6 +9,7 @@ import io.stillpoint.protocol.expression.StatementBinder;
 import io.stillpoint.protocol.model.StatementRequest;
 import io.stillpoint.protocol.model.TableRef;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A statement with the values of one request, not yet checked against its table.
@@ -35,7 +36,7 @@ public record BoundStatement(
   }
 
   /** Binds the select list. Returns null if the statement has none or selects all attributes. */
-  public Projection projection() {
+  public @Nullable Projection projection() {
     return syntax instanceof Statement.Select select && !select.columns().isEmpty()
         ? binder().columns(select.columns())
         : null;

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses paths, conditions and assignments into the syntax trees of the equivalent expressions. */
 record ClauseParser(Tokens tokens, ValueParser values) {
@@ -203,7 +204,8 @@ record ClauseParser(Tokens tokens, ValueParser values) {
         : left;
   }
 
-  private static Syntax.Clause clause(Syntax.ClauseKind kind, Syntax.Path target, Syntax value) {
+  private static Syntax.Clause clause(
+      Syntax.ClauseKind kind, Syntax.Path target, @Nullable Syntax value) {
     return new Syntax.Clause(kind, List.of(new Syntax.Action(target, value)));
   }
 }

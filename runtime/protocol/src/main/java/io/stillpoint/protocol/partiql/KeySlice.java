@@ -12,6 +12,7 @@ import io.stillpoint.protocol.expression.RangeCondition.Operator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that one alternative of a WHERE clause can match.
@@ -51,7 +52,7 @@ record KeySlice(Map<KeyAttribute, RangeCondition> conditions) {
   }
 
   /** Returns the encoded value that an attribute must equal, or null if there is none. */
-  Bytes valueOf(KeyAttribute attribute) {
+  @Nullable Bytes valueOf(KeyAttribute attribute) {
     RangeCondition condition = conditions.get(attribute);
     return condition != null && condition.operator() == Operator.EQUAL
         ? KeyCodec.encode(condition.operands().get(0))

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a WHERE clause into queries over disjoint key ranges. The ranges contain every matching
@@ -54,7 +55,7 @@ public record QueryPlanner(WhereClause where, List<Statement.Order> orderBy) {
   }
 
   /** Returns whether every alternative of a condition has a key condition on an attribute. */
-  private boolean constrains(Syntax condition, KeyAttribute attribute) {
+  private boolean constrains(@Nullable Syntax condition, KeyAttribute attribute) {
     if (condition instanceof Syntax.And and) {
       return and.parts().stream().anyMatch(part -> constrains(part, attribute));
     }
@@ -64,7 +65,7 @@ public record QueryPlanner(WhereClause where, List<Statement.Order> orderBy) {
     return !where.conditionsOn(attribute, condition).isEmpty();
   }
 
-  private Set<KeySlice> slices(Syntax condition) {
+  private Set<KeySlice> slices(@Nullable Syntax condition) {
     if (condition instanceof Syntax.And and) {
       Set<KeySlice> product = Set.of(KeySlice.ALL);
       for (Syntax part : and.parts()) {

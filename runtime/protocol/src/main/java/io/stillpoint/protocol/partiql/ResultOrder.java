@@ -1,10 +1,13 @@
 package io.stillpoint.protocol.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Maps an ORDER BY clause, which may be empty, to the order and direction of queries. */
@@ -17,7 +20,8 @@ record ResultOrder(WhereClause where, List<Statement.Order> terms) {
   int comparePartitions(KeySlice a, KeySlice b) {
     for (KeyAttribute attribute :
         where.key().partition().stream().sorted(Comparator.comparingInt(this::position)).toList()) {
-      int order = a.valueOf(attribute).compareTo(b.valueOf(attribute));
+      int order =
+          requireNonNull(a.valueOf(attribute)).compareTo(requireNonNull(b.valueOf(attribute)));
       if (order != 0) {
         return isDescending(attribute) ? -order : order;
       }
@@ -77,7 +81,7 @@ record ResultOrder(WhereClause where, List<Statement.Order> terms) {
   private static boolean varies(KeyAttribute attribute, Set<KeySlice> slices) {
     Bytes value = slices.iterator().next().valueOf(attribute);
     return value == null
-        || !slices.stream().allMatch(slice -> value.equals(slice.valueOf(attribute)));
+        || !slices.stream().allMatch(slice -> Objects.equals(value, slice.valueOf(attribute)));
   }
 
   /** Returns the index of an attribute's first term, or the number of terms if it has none. */

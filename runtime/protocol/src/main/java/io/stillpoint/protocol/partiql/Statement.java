@@ -4,13 +4,14 @@ import io.stillpoint.protocol.expression.Syntax;
 import io.stillpoint.protocol.model.ReturnValues;
 import io.stillpoint.protocol.model.TableRef;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The immutable syntax tree of a statement, with a placeholder for each literal and parameter. */
 public sealed interface Statement {
   TableRef table();
 
   /** Returns the WHERE clause, or null if there is none. */
-  default Syntax where() {
+  default @Nullable Syntax where() {
     return null;
   }
 
@@ -26,7 +27,11 @@ public sealed interface Statement {
    * @param columns empty for {@code *}
    */
   record Select(
-      TableRef table, String index, List<Syntax.Path> columns, Syntax where, List<Order> orderBy)
+      TableRef table,
+      @Nullable String index,
+      List<Syntax.Path> columns,
+      @Nullable Syntax where,
+      List<Order> orderBy)
       implements Statement {}
 
   /** One term of an ORDER BY clause. */
@@ -36,12 +41,14 @@ public sealed interface Statement {
   record Insert(TableRef table, Syntax.ValuePlaceholder item) implements Statement {}
 
   /** An UPDATE statement. */
-  record Update(TableRef table, Syntax.Update actions, Syntax where, ReturnValues returning)
+  record Update(
+      TableRef table, Syntax.Update actions, @Nullable Syntax where, ReturnValues returning)
       implements Statement {}
 
   /** A DELETE statement. */
-  record Delete(TableRef table, Syntax where, ReturnValues returning) implements Statement {}
+  record Delete(TableRef table, @Nullable Syntax where, ReturnValues returning)
+      implements Statement {}
 
   /** {@code EXISTS(SELECT ...)}, the condition check of a transaction. */
-  record Exists(TableRef table, Syntax where) implements Statement {}
+  record Exists(TableRef table, @Nullable Syntax where) implements Statement {}
 }

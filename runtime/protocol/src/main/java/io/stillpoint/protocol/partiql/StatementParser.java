@@ -7,6 +7,7 @@ import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.validation.TableNames;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses one statement by recursive descent. The grammar is in docs/api/partiql.md. */
 final class StatementParser {
@@ -104,7 +105,7 @@ final class StatementParser {
     return TableRef.of(name);
   }
 
-  private Syntax where() {
+  private @Nullable Syntax where() {
     return tokens.accept("WHERE") ? clauses.condition() : null;
   }
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Splits a statement into tokens on demand, and limits nesting. Not thread-safe. */
 final class Tokens {
@@ -35,7 +36,7 @@ final class Tokens {
 
   private final String statement;
   private final Matcher matcher;
-  private Type type;
+  private @Nullable Type type;
   private String text = "";
   private int start;
   private int depth;

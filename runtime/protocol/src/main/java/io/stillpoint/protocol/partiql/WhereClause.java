@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the conditions that a WHERE clause places on the key of a table or index. Methods throw a
@@ -18,8 +19,9 @@ import java.util.Map;
  *
  * @param root null if the statement has no WHERE clause
  */
-public record WhereClause(Syntax root, Map<String, AttributeValue> values, KeySchema key) {
-  static List<Syntax> conjuncts(Syntax condition) {
+public record WhereClause(
+    @Nullable Syntax root, Map<String, AttributeValue> values, KeySchema key) {
+  static List<Syntax> conjuncts(@Nullable Syntax condition) {
     if (condition == null) {
       return List.of();
     }
@@ -29,7 +31,7 @@ public record WhereClause(Syntax root, Map<String, AttributeValue> values, KeySc
   /**
    * Returns the key of the only item that can match, or null if a key attribute has no equality.
    */
-  public Map<String, AttributeValue> itemKey() {
+  public @Nullable Map<String, AttributeValue> itemKey() {
     Map<String, AttributeValue> item = new HashMap<>();
     for (KeyAttribute attribute : key.attributes()) {
       for (Syntax part : conjuncts(root)) {
@@ -62,7 +64,7 @@ public record WhereClause(Syntax root, Map<String, AttributeValue> values, KeySc
     return constrained == parts.size();
   }
 
-  private Operator firstOperatorOn(KeyAttribute attribute, List<Syntax> parts) {
+  private @Nullable Operator firstOperatorOn(KeyAttribute attribute, List<Syntax> parts) {
     for (Syntax part : parts) {
       List<RangeCondition> conditions = conditionsOn(attribute, part);
       if (!conditions.isEmpty()) {
@@ -77,7 +79,7 @@ public record WhereClause(Syntax root, Map<String, AttributeValue> values, KeySc
    * list unless the predicate compares the attribute with values. The partition key needs an
    * equality.
    */
-  List<RangeCondition> conditionsOn(KeyAttribute attribute, Syntax predicate) {
+  List<RangeCondition> conditionsOn(KeyAttribute attribute, @Nullable Syntax predicate) {
     if (predicate instanceof Syntax.Comparison comparison && !comparison.operator().equals("<>")) {
       boolean first = comparison.left() instanceof Syntax.Path;
       return condition(

@@ -1,10 +1,13 @@
 package io.stillpoint.protocol.validation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a request's constraints and reports the violations in one message, as DynamoDB does:
@@ -86,7 +89,7 @@ public final class ConstraintCheck {
     }
   }
 
-  private void addViolation(String path, Json value, Shape shape, Constraint constraint) {
+  private void addViolation(String path, @Nullable Json value, Shape shape, Constraint constraint) {
     if (errors.size() < MAX_ERRORS) {
       String formatted =
           value == null ? "null" : "'" + ErrorValueFormatter.format(value, shape) + "'";
@@ -100,7 +103,7 @@ public final class ConstraintCheck {
     }
   }
 
-  private static boolean satisfied(Json value, Constraint constraint) {
+  private static boolean satisfied(@Nullable Json value, Constraint constraint) {
     if (constraint instanceof Constraint.Present) {
       return value != null;
     }
@@ -108,10 +111,10 @@ public final class ConstraintCheck {
       return true;
     }
     if (constraint instanceof Constraint.AtLeast bound) {
-      return WholeNumber.of((Json.Num) value) >= bound.min();
+      return requireNonNull(WholeNumber.of((Json.Num) value)) >= bound.min();
     }
     if (constraint instanceof Constraint.AtMost bound) {
-      return WholeNumber.of((Json.Num) value) <= bound.max();
+      return requireNonNull(WholeNumber.of((Json.Num) value)) <= bound.max();
     }
     if (constraint instanceof Constraint.MinLength bound) {
       return length(value) >= bound.min();

@@ -2,6 +2,7 @@ package io.stillpoint.protocol.validation;
 
 import io.stillpoint.protocol.json.Json;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats a request value for a validation error as DynamoDB does: strings verbatim, lists in
@@ -21,7 +22,7 @@ final class ErrorValueFormatter {
     return formatter.text.toString();
   }
 
-  private void append(Json value, Shape shape) {
+  private void append(@Nullable Json value, Shape shape) {
     if (value instanceof Json.Str string) {
       appendText(string.value());
     } else if (value instanceof Json.Num number) {
@@ -54,7 +55,7 @@ final class ErrorValueFormatter {
     }
   }
 
-  private void appendMember(String name, Json value, Shape shape) {
+  private void appendMember(String name, @Nullable Json value, Shape shape) {
     appendText(name);
     text.append('=');
     append(value, shape);

@@ -8,6 +8,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates key values against a key schema: each must be present, of the declared type, non-empty
@@ -48,7 +49,8 @@ public final class KeyValidation {
     }
   }
 
-  private static void checkPart(KeySchema schema, KeyAttribute attribute, AttributeValue value) {
+  private static void checkPart(
+      KeySchema schema, KeyAttribute attribute, @Nullable AttributeValue value) {
     if (value == null || value.type() != attribute.type()) {
       throw ServiceException.validation(SCHEMA_MISMATCH);
     }
@@ -93,7 +95,10 @@ public final class KeyValidation {
    * @param scan true for Scan and false for Query; their messages differ
    */
   public static void checkStartKey(
-      KeySchema table, KeySchema index, Map<String, AttributeValue> startKey, boolean scan) {
+      KeySchema table,
+      @Nullable KeySchema index,
+      Map<String, AttributeValue> startKey,
+      boolean scan) {
     HashSet<String> names = new HashSet<>();
     table.attributes().forEach(attribute -> names.add(attribute.name()));
     if (index != null) {

@@ -2,6 +2,7 @@ package io.stillpoint.protocol.validation;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Recognizes table ARNs, which DynamoDB accepts wherever it accepts a table name. */
 public final class TableNames {
@@ -23,7 +24,7 @@ public final class TableNames {
    * @return a matcher whose groups 1 to 3 are the region, account and table name, or null if the
    *     string is not a table ARN
    */
-  public static Matcher arn(String text) {
+  public static @Nullable Matcher arn(String text) {
     if (!text.startsWith("arn:")) {
       return null;
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the JSON types of a request against its shape, as the first validation step. As in
@@ -61,7 +62,7 @@ public final class TypeCheck {
     }
   }
 
-  private static void check(Json json, Shape shape) {
+  private static void check(@Nullable Json json, Shape shape) {
     if (json == null || json == Json.Null.INSTANCE || shape instanceof Shape.Any) {
       return;
     }
@@ -168,7 +169,7 @@ public final class TypeCheck {
   }
 
   /** Parses a string that DynamoDB accepts as a boolean, or returns null for any other string. */
-  public static Boolean parseBoolean(String text) {
+  public static @Nullable Boolean parseBoolean(String text) {
     String upper = text.toUpperCase(Locale.ROOT);
     if (List.of("TRUE", "1", "YES").contains(upper)) {
       return true;

@@ -3,6 +3,7 @@ package io.stillpoint.protocol.validation;
 import io.stillpoint.protocol.json.Json;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
 
 /** Converts JSON numbers to {@code long} in bounded time, however large their exponent. */
 public final class WholeNumber {
@@ -12,7 +13,7 @@ public final class WholeNumber {
   private WholeNumber() {}
 
   /** Returns the number rounded down, as DynamoDB does, or null if it does not fit a long. */
-  public static Long of(Json.Num number) {
+  public static @Nullable Long of(Json.Num number) {
     if (number.text().length() > MAX_LENGTH) {
       return null;
     }

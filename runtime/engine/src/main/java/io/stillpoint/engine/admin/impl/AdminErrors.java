@@ -6,6 +6,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.util.function.Supplier;
 
 /** Converts the engine's failures to messages for the operator. */
@@ -30,7 +31,7 @@ final class AdminErrors {
               + ". Cause: "
               + e.getMessage());
     } catch (StorageException | ServiceException | BackupException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     }
   }
 }

@@ -66,7 +66,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
         .collect(
             Collectors.toMap(
                 info -> info.table().id(),
-                info -> info.origin().time(),
+                info -> info.requireOrigin().time(),
                 (one, other) -> one.isAfter(other) ? one : other));
   }
 

@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
@@ -69,7 +70,7 @@ public final class IdentityGuard implements ChangeGuard {
           .identities()
           .verify(instance, location, storage, store, Deadline.after(TIMEOUT));
     } catch (ServiceException | StorageException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     }
   }
 }

@@ -98,7 +98,7 @@ public final class PollerAdmin implements Poller {
         table.account(),
         table.name(),
         transition.instance(),
-        Optional.of(table.dueAt()),
+        Optional.ofNullable(table.dueAt()),
         transition.problem());
   }
 

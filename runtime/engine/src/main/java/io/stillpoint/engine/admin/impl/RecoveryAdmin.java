@@ -96,7 +96,7 @@ public final class RecoveryAdmin implements Recovery {
           case UNRECORDED_SWAP -> served + ", but the metadata store does not know its last swap.";
           default ->
               "Not served: the registered copy on '"
-                  + table.registration().instance()
+                  + table.requireRegistration().instance()
                   + "' is missing or outdated.";
         });
     table
@@ -119,7 +119,7 @@ public final class RecoveryAdmin implements Recovery {
     }
     // The data can be older than this time: recovery also retires restored copies.
     return "an old copy that was retired at "
-        + time(copy.swap().cutoverNumber())
+        + time(copy.requireSwap().cutoverNumber())
         + (copy.hasRole(Role.COPY) ? ", possibly with parts of later writes" : "");
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.admin.impl;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
@@ -20,6 +22,7 @@ import io.stillpoint.engine.backup.snapshot.OpenSnapshot;
 import io.stillpoint.engine.backup.snapshot.PartialFiles;
 import io.stillpoint.engine.backup.snapshot.SnapshotSource;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -173,7 +176,7 @@ public final class SnapshotAdmin implements Snapshots {
     try {
       return directory.copies(instance).copyTo(file, progress);
     } catch (MissingServiceException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     } catch (StorageException | ServiceException e) {
       throw new AdminException("'" + instance + "' was not copied: " + e.getMessage());
     } catch (FileAlreadyExistsException e) {
@@ -191,7 +194,7 @@ public final class SnapshotAdmin implements Snapshots {
     if (Files.exists(file)) {
       throw alreadyExists(file);
     }
-    if (!Files.isDirectory(file.getParent())) {
+    if (!Files.isDirectory(requireNonNull(file.getParent()))) {
       throw new AdminException("There is no folder " + file.getParent() + "; create it first.");
     }
   }

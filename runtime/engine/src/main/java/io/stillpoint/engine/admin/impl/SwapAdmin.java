@@ -21,6 +21,7 @@ import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.swap.SwapContext;
 import io.stillpoint.engine.table.swap.SwapJobs;
 import io.stillpoint.engine.table.swap.SwapPreconditions;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
@@ -106,7 +107,7 @@ public final class SwapAdmin implements Swaps {
       }
       return tables;
     } catch (IllegalArgumentException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     }
   }
 

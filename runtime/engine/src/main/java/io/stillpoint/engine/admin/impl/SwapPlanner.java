@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -74,7 +75,9 @@ final class SwapPlanner {
 
   private SwapPlan plan(Member member) {
     Optional<SpaceSize> size =
-        context.data(sources.get(member)).measure(Spaces.ITEMS, defaultDeadline());
+        context
+            .data(Objects.requireNonNull(sources.get(member)))
+            .measure(Spaces.ITEMS, defaultDeadline());
     return new SwapPlan(
         member.name(),
         member.source(),
@@ -122,7 +125,7 @@ final class SwapPlanner {
           "Table '%s' is already in a swap between '%s' and '%s'. %s"
               .formatted(busy.name(), busy.source(), busy.target(), advice));
     }
-    LocatedTable source = sources.get(member);
+    LocatedTable source = Objects.requireNonNull(sources.get(member));
     if (source.swap() != null) {
       return List.of(
           "Table '" + member.name() + "' is marked with an unknown swap. Run backend:recover.");

@@ -25,6 +25,7 @@ import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.DescribeTable;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
@@ -175,9 +176,9 @@ public final class TableAdmin implements Tables {
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
           "");
     } catch (NeedsRecoveryException e) {
-      return withoutDetails(row, "NEEDS_RECOVERY", e.getMessage());
+      return withoutDetails(row, "NEEDS_RECOVERY", Throwables.message(e));
     } catch (StorageException | ServiceException e) {
-      return unavailable(row, e.getMessage());
+      return unavailable(row, Throwables.message(e));
     } catch (RuntimeException e) {
       // One corrupt table must not fail the whole listing.
       return unavailable(row, "Cannot read the table definition: " + e);
@@ -219,7 +220,7 @@ public final class TableAdmin implements Tables {
           .describeTable(account, new DescribeTable(TableRef.of(name)), Deadline.after(TIMEOUT))
           .utf8();
     } catch (StorageException | ServiceException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     }
   }
 
@@ -231,7 +232,7 @@ public final class TableAdmin implements Tables {
           .orElseThrow(() -> AdminException.tableNotFound(account, name))
           .instance();
     } catch (StorageException | ServiceException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     }
   }
 
@@ -251,7 +252,8 @@ public final class TableAdmin implements Tables {
             .forEach(rows::add);
 
       } catch (ServiceException | StorageException e) {
-        rows.add(new OrphanSummary(instance.name(), "", OptionalLong.empty(), e.getMessage()));
+        rows.add(
+            new OrphanSummary(instance.name(), "", OptionalLong.empty(), Throwables.message(e)));
       }
     }
     try {
@@ -259,7 +261,7 @@ public final class TableAdmin implements Tables {
         table.orphans().forEach(copy -> rows.add(summarizeOrphan(table, copy)));
       }
     } catch (ServiceException | StorageException e) {
-      rows.add(new OrphanSummary(registry.home(), "", OptionalLong.empty(), e.getMessage()));
+      rows.add(new OrphanSummary(registry.home(), "", OptionalLong.empty(), Throwables.message(e)));
     }
     return rows.stream().distinct().sorted(Comparator.comparing(OrphanSummary::instance)).toList();
   }
@@ -317,15 +319,19 @@ public final class TableAdmin implements Tables {
         data.stream().collect(Collectors.partitioningBy(name -> name.contains("/")));
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       List<String> removed = new ArrayList<>();
-      if (!byIsTable.get(true).isEmpty()) {
-        removed.addAll(reclaimCopies(instance, byIsTable.get(true), deadline));
+      if (!byIsTable.getOrDefault(true, List.of()).isEmpty()) {
+        removed.addAll(reclaimCopies(instance, byIsTable.getOrDefault(true, List.of()), deadline));
       }
-      if (!byIsTable.get(false).isEmpty()) {
-        removed.addAll(lease.service().diagnostics().reclaim(byIsTable.get(false), deadline));
+      if (!byIsTable.getOrDefault(false, List.of()).isEmpty()) {
+        removed.addAll(
+            lease
+                .service()
+                .diagnostics()
+                .reclaim(byIsTable.getOrDefault(false, List.of()), deadline));
       }
       return removed;
     } catch (ServiceException | StorageException e) {
-      throw new AdminException(e.getMessage());
+      throw new AdminException(Throwables.message(e));
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ public final class BackendMonitor {
    * @param description see {@link ContractViolation#description}
    * @param cause the exception to log, or null
    */
-  void reportViolation(String description, Throwable cause) {
+  void reportViolation(String description, @Nullable Throwable cause) {
     LOG.error("The backend instance '{}' {}", instance, description, cause);
     listener.accept(new ContractViolation(instance, description));
   }

@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.format.table.TableSnapshots;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a {@link SnapshotEngine} and reports its contract violations: unordered items in a {@code
@@ -163,7 +164,7 @@ public final class GuardedSnapshots implements SnapshotEngine {
     private final EntryCursor cursor;
     private final boolean ordered;
     private final Supplier<Entry> next;
-    private EntryKey last;
+    private @Nullable EntryKey last;
 
     Cursor(EntryCursor cursor, boolean ordered) {
       this.cursor = cursor;

@@ -26,6 +26,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a {@link StorageEngine} and enforces the storage contract. Unexpected exceptions and
@@ -103,7 +105,7 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   private TransientException named(TransientException failure) {
-    String message = monitor.withInstanceName(failure.getMessage());
+    String message = monitor.withInstanceName(Throwables.message(failure));
     return message.equals(failure.getMessage())
         ? failure
         : new TransientException(message, failure);
@@ -127,7 +129,7 @@ public final class GuardedStorage implements StorageEngine {
     if (failure instanceof TransientException
         || failure instanceof OutcomeUnknownException
         || failure instanceof InternalException) {
-      monitor.writeFailures().recordFailure(failure.getMessage());
+      monitor.writeFailures().recordFailure(Throwables.message(failure));
     }
   }
 
@@ -140,7 +142,8 @@ public final class GuardedStorage implements StorageEngine {
     }
   }
 
-  private static StorageException translate(String operation, Throwable cause, boolean mutating) {
+  private static StorageException translate(
+      String operation, @Nullable Throwable cause, boolean mutating) {
     String message = "the backend failed in " + operation;
     return mutating
         ? new OutcomeUnknownException(message, cause)
@@ -154,7 +157,7 @@ public final class GuardedStorage implements StorageEngine {
    * @param unknown the result of a write that times out; null for a read, which fails instead
    */
   private <T> CompletionStage<T> start(
-      String operation, Deadline deadline, Supplier<CompletionStage<T>> call, T unknown) {
+      String operation, Deadline deadline, Supplier<CompletionStage<T>> call, @Nullable T unknown) {
     boolean mutating = unknown != null;
     CompletableFuture<T> response = new CompletableFuture<>();
     RunningCall running = monitor.begin(operation, deadline, () -> timeOut(response, unknown));
@@ -193,7 +196,7 @@ public final class GuardedStorage implements StorageEngine {
     }
   }
 
-  private <T> void timeOut(CompletableFuture<T> response, T unknown) {
+  private <T> void timeOut(CompletableFuture<T> response, @Nullable T unknown) {
     if (unknown != null) {
       response.complete(unknown);
     } else {
@@ -205,7 +208,7 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   /** Returns the response if {@code violation} is null; otherwise reports it and throws. */
-  private <T> T requireValid(T response, String violation) {
+  private <T> T requireValid(T response, @Nullable String violation) {
     if (violation == null) {
       return response;
     }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a backend response against its request. Each method returns null for a valid response,
@@ -16,7 +17,7 @@ import java.util.List;
  * @param order the order in which the instance scans a whole space
  */
 record ResponseValidator(ScanOrder order) {
-  String violation(List<ReadKey> request, List<Entry> response) {
+  @Nullable String violation(List<ReadKey> request, List<Entry> response) {
     if (response == null || response.size() != request.size()) {
       return "returned "
           + (response == null ? "null" : response.size() + " entries")
@@ -33,7 +34,7 @@ record ResponseValidator(ScanOrder order) {
     return null;
   }
 
-  String violation(RangeRequest request, Page page) {
+  @Nullable String violation(RangeRequest request, Page page) {
     if (page == null) {
       return "returned null for a range";
     }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backend.guard;
 
 import io.stillpoint.api.storage.Deadline;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backend call in flight. The watchdog cancels an overdue call by interrupting its thread or
@@ -9,8 +10,8 @@ import io.stillpoint.api.storage.Deadline;
 final class RunningCall {
   private final String operation;
   private final Deadline deadline;
-  private final Runnable onCancel;
-  private Thread thread;
+  private final @Nullable Runnable onCancel;
+  private @Nullable Thread thread;
   private boolean completed;
   private boolean canceled;
 
@@ -19,7 +20,7 @@ final class RunningCall {
    *
    * @param onCancel completes the caller's future; null if the call is blocking
    */
-  RunningCall(String operation, Deadline deadline, Runnable onCancel) {
+  RunningCall(String operation, Deadline deadline, @Nullable Runnable onCancel) {
     this.operation = operation;
     this.deadline = deadline;
     this.onCancel = onCancel;

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backend.guard;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the failed writes of one instance. A database that is full or read-only still answers its
@@ -16,7 +17,7 @@ public final class WriteFailures {
   private volatile long consecutive;
   private long total;
   private long lastNanos;
-  private String lastReason;
+  private @Nullable String lastReason;
 
   WriteFailures() {}
 

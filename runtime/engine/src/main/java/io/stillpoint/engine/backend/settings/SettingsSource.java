@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend.settings;
 
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.InstanceConfiguration;
 import java.util.HashMap;
@@ -77,7 +78,7 @@ public final class SettingsSource {
       status.accepted(unknown);
       unknown.ifPresent(warning -> LOG.warn("etc/stillpoint.cfg: {}", warning));
     } catch (IllegalArgumentException e) {
-      status.rejected(e.getMessage());
+      status.rejected(Throwables.message(e));
       LOG.error("etc/stillpoint.cfg was rejected: {}", e.getMessage());
     }
   }

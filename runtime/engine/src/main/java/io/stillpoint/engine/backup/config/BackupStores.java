@@ -1,14 +1,18 @@
 package io.stillpoint.engine.backup.config;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.backup.store.DirectoryStore;
 import io.stillpoint.engine.backup.store.S3Connector;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -30,7 +34,7 @@ public final class BackupStores {
   private final Path dataFolder;
   private final S3Connector s3;
   private final ConfigurationStatus status;
-  private volatile BackupSettings settings;
+  private volatile @Nullable BackupSettings settings;
   private volatile String problem = "";
 
   @Activate
@@ -43,7 +47,10 @@ public final class BackupStores {
   }
 
   private BackupStores(
-      Path dataFolder, Map<String, ?> configuration, S3Connector s3, BundleContext context) {
+      Path dataFolder,
+      Map<String, ?> configuration,
+      S3Connector s3,
+      @Nullable BundleContext context) {
     status = new ConfigurationStatus(context, BackupSettings.PID);
     this.dataFolder = dataFolder;
     this.s3 = s3;
@@ -65,7 +72,7 @@ public final class BackupStores {
     } catch (IllegalArgumentException e) {
       problem = BackupSettings.FILE + " was rejected: " + e.getMessage() + ".";
       LOG.error("{}", problem);
-      status.rejected(e.getMessage());
+      status.rejected(Throwables.message(e));
     }
   }
 
@@ -125,7 +132,7 @@ public final class BackupStores {
 
   private BackupStore open(StoreLocation location) {
     return location.s3() == null
-        ? new DirectoryStore(location.directory())
+        ? new DirectoryStore(requireNonNull(location.directory()))
         : s3.connect(location.s3());
   }
 }

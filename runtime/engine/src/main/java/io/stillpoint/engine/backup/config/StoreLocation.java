@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backup.config;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.engine.backup.store.S3Connector;
 import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.SecretReference;
@@ -8,13 +10,15 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locates a store. Exactly one of {@code directory} and {@code s3} is null.
  *
  * @param text the configured value, which identifies the store in the metadata store
  */
-public record StoreLocation(String text, Path directory, S3Connector.Address s3) {
+public record StoreLocation(
+    String text, @Nullable Path directory, S3Connector.@Nullable Address s3) {
   private static final Pattern S3 =
       Pattern.compile("s3://([A-Za-z0-9._-]+)((?:/[\\w-][\\w.-]*)*)/?");
 
@@ -59,7 +63,9 @@ public record StoreLocation(String text, Path directory, S3Connector.Address s3)
   /** Ignores S3 endpoints, because two names may lead to one server. */
   boolean contains(StoreLocation other) {
     return s3 == null
-        ? other.s3 == null && resolveLinks(other.directory).startsWith(resolveLinks(directory))
+        ? other.s3 == null
+            && resolveLinks(requireNonNull(other.directory))
+                .startsWith(resolveLinks(requireNonNull(directory)))
         : other.s3 != null
             && s3.bucket().equals(other.s3.bucket())
             && other.s3.prefix().startsWith(s3.prefix());
@@ -69,7 +75,7 @@ public record StoreLocation(String text, Path directory, S3Connector.Address s3)
     try {
       return path.toRealPath();
     } catch (IOException e) {
-      return resolveLinks(path.getParent()).resolve(path.getFileName());
+      return resolveLinks(requireNonNull(path.getParent())).resolve(path.getFileName());
     }
   }
 }

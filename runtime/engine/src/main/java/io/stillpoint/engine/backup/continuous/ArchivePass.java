@@ -26,6 +26,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds at most one base file and one log file to an archive. The files count only once the caller
@@ -44,7 +45,7 @@ final class ArchivePass {
   private final List<ItemVersion> items = new ArrayList<>();
   private final List<ItemVersion> changes = new ArrayList<>();
   private TableDefinition table;
-  private EntryKey cursor;
+  private @Nullable EntryKey cursor;
   private boolean copied;
   private long nextChunk;
   private long latest;

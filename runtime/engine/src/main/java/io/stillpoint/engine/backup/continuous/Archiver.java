@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backup.continuous;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
@@ -12,6 +14,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,13 +35,13 @@ final class Archiver implements TablePoller.Task {
   private final ArchiverContext context;
   private final TableDefinition table;
   private final BatchSizer pages = new BatchSizer(ArchivePass.PAGE_ITEMS);
-  private volatile Archive published;
+  private volatile @Nullable Archive published;
 
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
-  private Archive starting;
+  private @Nullable Archive starting;
 
-  private Expectation lastSeen;
-  private Countdown takeover;
+  private @Nullable Expectation lastSeen;
+  private @Nullable Countdown takeover;
   private Countdown nextCopy;
 
   private record Observation(TableDefinition table, ArchiveCheckpoint checkpoint, LogHead head) {}
@@ -82,7 +85,7 @@ final class Archiver implements TablePoller.Task {
     if (state != null && isRunningElsewhere(state)) {
       return INTERVAL;
     }
-    return resumable
+    return state != null && resumable
         ? advance(state, seen.checkpoint(), store, location)
         : start(seen, store, location);
   }
@@ -91,7 +94,7 @@ final class Archiver implements TablePoller.Task {
 
     return context.registry().isShared()
         && !state.server().equals(context.server())
-        && !takeover.hasPassed();
+        && !requireNonNull(takeover).hasPassed();
   }
 
   /**
@@ -133,7 +136,7 @@ final class Archiver implements TablePoller.Task {
    */
   private void requireFiles(Archive archive, BackupStore store) {
     for (Cycle cycle : archive.cycles()) {
-      if (!published.cycles().contains(cycle)) {
+      if (!requireNonNull(published).cycles().contains(cycle)) {
         cycle.base().files(store, archive.folder());
         cycle.log().files(store, archive.folder());
       }
@@ -142,7 +145,8 @@ final class Archiver implements TablePoller.Task {
 
   private Duration start(Observation seen, BackupStore store, String location) {
     boolean retry = starting != null;
-    Archive archive = retry ? starting : Archive.start(seen.table(), context.clock().instant());
+    Archive archive =
+        starting != null ? starting : Archive.start(seen.table(), context.clock().instant());
     archive.publish(store);
     starting = archive;
     if (commit(

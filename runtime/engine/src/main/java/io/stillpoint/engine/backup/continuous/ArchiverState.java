@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the archiver keeps in a table's {@link ArchiveCheckpoint}.
@@ -14,7 +15,7 @@ import java.util.HexFormat;
  * @param server the server that ran the last pass
  * @param cursor where the base copy resumes, or null for the beginning
  */
-record ArchiverState(Archive archive, String store, String server, EntryKey cursor) {
+record ArchiverState(Archive archive, String store, String server, @Nullable EntryKey cursor) {
   Bytes encode() {
     JsonWriter out = new JsonWriter().object().member("store", store).member("server", server);
     out.member("cursor", cursor == null ? "" : cursor.joined().hex());

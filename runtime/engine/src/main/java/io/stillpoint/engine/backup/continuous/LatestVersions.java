@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backup.continuous;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the last version of each key in a long sequence, using about two bits of heap per version.
@@ -25,7 +28,7 @@ final class LatestVersions implements AutoCloseable {
 
   private final BitSet live = new BitSet();
   private final List<Partition> partitions = new ArrayList<>();
-  private FileChannel spill;
+  private @Nullable FileChannel spill;
 
   /** The offsets of a partition's full blocks in the file, and its last block. */
   private record Partition(List<Long> offsets, ByteBuffer tail) {}
@@ -70,7 +73,9 @@ final class LatestVersions implements AutoCloseable {
     Map<UUID, Integer> latest = new HashMap<>();
     for (long offset : partition.offsets()) {
       resolve(
-          ByteBuffer.wrap(Channels.newInputStream(spill.position(offset)).readNBytes(BLOCK_BYTES)),
+          ByteBuffer.wrap(
+              Channels.newInputStream(requireNonNull(spill).position(offset))
+                  .readNBytes(BLOCK_BYTES)),
           latest);
     }
     resolve(partition.tail().flip(), latest);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads the manifests defined in the Amazon DynamoDB Developer Guide, "DynamoDB table
@@ -25,7 +26,7 @@ public final class AmazonManifests {
   public static final String STARTED = "_started";
 
   /** A data file with its item count and Base64 MD5. */
-  record Listed(String key, long items, String md5) {}
+  record Listed(String key, long items, @Nullable String md5) {}
 
   private AmazonManifests() {}
 
@@ -39,8 +40,8 @@ public final class AmazonManifests {
       BackupStore store,
       String folder,
       Manifest manifest,
-      String bucket,
-      String prefix,
+      @Nullable String bucket,
+      @Nullable String prefix,
       Instant now) {
     BytesBuilder lines = new BytesBuilder();
     for (Manifest.DataFile file : manifest.files()) {
@@ -69,7 +70,8 @@ public final class AmazonManifests {
             .member("endTime", now.truncatedTo(ChronoUnit.MILLIS).toString())
             .member("tableArn", info.tableArn())
             .member("tableId", info.table().id().toString())
-            .member("exportTime", info.origin().time().truncatedTo(ChronoUnit.MILLIS).toString())
+            .member(
+                "exportTime", info.requireOrigin().time().truncatedTo(ChronoUnit.MILLIS).toString())
             .member("s3Bucket", bucket)
             .member("s3Prefix", prefix)
             .member("manifestFilesS3Key", folder + FILES)

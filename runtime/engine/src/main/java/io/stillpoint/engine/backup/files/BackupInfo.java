@@ -6,6 +6,8 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a backup or export without its files.
@@ -21,7 +23,7 @@ public record BackupInfo(
     String schedule,
     Instant created,
     TableDefinition table,
-    Origin origin,
+    @Nullable Origin origin,
     long items,
     long bytes) {
   /** The folder of the store that holds all backups. */
@@ -63,6 +65,7 @@ public record BackupInfo(
 
   /** Writes the members into an open JSON object. */
   public JsonWriter write(JsonWriter out) {
+    Origin origin = requireOrigin();
     return out.member("arn", arn)
         .member("name", name)
         .member("schedule", schedule)
@@ -94,5 +97,10 @@ public record BackupInfo(
         origin,
         in.number("items"),
         in.number("bytes"));
+  }
+
+  /** Returns the origin of a backup that is known to be complete. */
+  public Origin requireOrigin() {
+    return Objects.requireNonNull(origin, "origin");
   }
 }

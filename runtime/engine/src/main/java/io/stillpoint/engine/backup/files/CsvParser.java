@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses CSV as described in the Amazon DynamoDB Developer Guide, "Amazon S3 import formats": keys
@@ -74,7 +75,7 @@ final class CsvParser implements ItemParser {
   }
 
   @Override
-  public StoredItem next() {
+  public @Nullable StoredItem next() {
     line++;
     CsvRecord record = records.next();
     line = record.getStartingLineNumber();

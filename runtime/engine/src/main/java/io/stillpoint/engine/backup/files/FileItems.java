@@ -2,12 +2,14 @@ package io.stillpoint.engine.backup.files;
 
 import io.airlift.compress.zstd.ZstdInputStream;
 import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +20,7 @@ abstract class FileItems implements ItemSource.Items {
   private final String key;
   private final ImportFormat.Compression compression;
   private InputStream in;
-  private ItemParser parser;
+  private @Nullable ItemParser parser;
   private long count;
 
   /** Takes ownership of the stream. */
@@ -37,7 +39,7 @@ abstract class FileItems implements ItemSource.Items {
   abstract void finish(long items) throws IOException;
 
   @Override
-  public final StoredItem next() {
+  public final @Nullable StoredItem next() {
     try {
       if (parser == null) {
         in = decompress();
@@ -68,7 +70,7 @@ abstract class FileItems implements ItemSource.Items {
     if (e instanceof CharacterCodingException || e.getCause() instanceof CharacterCodingException) {
       return "this or a later line is not valid UTF-8";
     }
-    return e instanceof EOFException ? "the file is truncated" : e.getMessage();
+    return e instanceof EOFException ? "the file is truncated" : Throwables.message(e);
   }
 
   private InputStream decompress() throws IOException {

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the items of one uncompressed file. The caller owns the stream. */
 interface ItemParser {
@@ -11,7 +12,7 @@ interface ItemParser {
   int MAX_LINE_BYTES = 4 << 20;
 
   /** Returns the next item, or null at the end. Throws an unchecked exception for invalid input. */
-  StoredItem next() throws IOException;
+  @Nullable StoredItem next() throws IOException;
 
   /** Returns the number of the line being parsed, starting at 1. */
   long line();

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backup.files;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.protocol.model.StoredItem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies the items of a restore, import or export, in parts that can be read again after a crash.
@@ -14,7 +15,7 @@ public interface ItemSource {
   /** Reads one part. */
   interface Items extends AutoCloseable {
     /** Returns the next item, which has a valid primary key, or null at the end. */
-    StoredItem next();
+    @Nullable StoredItem next();
 
     @Override
     default void close() {}

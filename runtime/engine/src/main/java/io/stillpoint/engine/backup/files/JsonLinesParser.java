@@ -9,6 +9,7 @@ import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Splits a stream into lines of one item each. Skips blank lines. */
 final class JsonLinesParser implements ItemParser {
@@ -48,7 +49,7 @@ final class JsonLinesParser implements ItemParser {
   }
 
   @Override
-  public StoredItem next() throws IOException {
+  public @Nullable StoredItem next() throws IOException {
     while (limit >= 0) {
       Bytes next = readLine();
       if (next.startsWith(BYTE_ORDER_MARK)) {

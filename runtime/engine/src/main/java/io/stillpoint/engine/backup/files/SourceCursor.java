@@ -3,6 +3,7 @@ package io.stillpoint.engine.backup.files;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.protocol.model.StoredItem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the parts of a source in sequence, and tracks where a later attempt can resume. Not
@@ -22,7 +23,7 @@ public final class SourceCursor implements ItemSource.Items {
   }
 
   private final ItemSource source;
-  private ItemSource.Items part;
+  private ItemSource.@Nullable Items part;
   private int parts;
   private long offset;
   private long items;
@@ -63,7 +64,7 @@ public final class SourceCursor implements ItemSource.Items {
   }
 
   @Override
-  public StoredItem next() {
+  public @Nullable StoredItem next() {
     while (!isExhausted()) {
       StoredItem item = part().next();
       if (item != null) {

@@ -13,12 +13,14 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a table page by page, on any backend, <em>without</em> fixing an instant (CASS-1).
@@ -66,7 +68,7 @@ public final class LogicalCopy extends PagedSnapshot {
   }
 
   @Override
-  protected String endReason() {
+  protected @Nullable String endReason() {
     return endReason.get();
   }
 
@@ -78,7 +80,7 @@ public final class LogicalCopy extends PagedSnapshot {
   private final class SpaceReader implements PageReader {
     private final int space;
     private LocatedTable current = opened;
-    private EntryKey from;
+    private @Nullable EntryKey from;
 
     SpaceReader(int space) {
       this.space = space;
@@ -99,7 +101,7 @@ public final class LogicalCopy extends PagedSnapshot {
           return new Page(new ArrayDeque<>(page.entries()), !page.more());
         } catch (StaleRevisionException | TransientException | ServiceException e) {
           if (limit.hasPassed() || endReason() != null || !Wait.pause(BACKOFF.delay(retries))) {
-            throw new SnapshotExpiredException(e.getMessage(), e);
+            throw new SnapshotExpiredException(Throwables.message(e), e);
           }
         }
       }

@@ -9,6 +9,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSnapshots;
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table snapshot that the engine is reading. One thread reads; any thread may query the progress
@@ -16,7 +17,7 @@ import java.time.Instant;
  */
 public final class OpenSnapshot implements AutoCloseable {
 
-  private final SnapshotEngine openedBy;
+  private final @Nullable SnapshotEngine openedBy;
   private final TableSnapshot snapshot;
   private final EntryCursor cursor;
   private final boolean keyOrdered;
@@ -25,7 +26,7 @@ public final class OpenSnapshot implements AutoCloseable {
   private final Instant openedAt;
   private final long startNanos = System.nanoTime();
   private volatile long items;
-  private volatile String expiryReason;
+  private volatile @Nullable String expiryReason;
 
   /**
    * Takes ownership of a snapshot and opens its cursor.
@@ -35,7 +36,7 @@ public final class OpenSnapshot implements AutoCloseable {
    * @param onClosed called after each {@link #close}
    */
   public OpenSnapshot(
-      SnapshotEngine openedBy,
+      @Nullable SnapshotEngine openedBy,
       TableSnapshot snapshot,
       boolean anyOrder,
       Instant openedAt,
@@ -51,7 +52,7 @@ public final class OpenSnapshot implements AutoCloseable {
 
   /** Returns the next item, or null at the end; see {@link EntryCursor#next}. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-  public Entry next() {
+  public @Nullable Entry next() {
     Entry entry;
     try {
       entry = cursor.next();

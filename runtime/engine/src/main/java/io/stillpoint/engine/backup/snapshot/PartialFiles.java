@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,10 +22,10 @@ import org.slf4j.LoggerFactory;
 public final class PartialFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PartialFiles.class);
 
-  private final DirectoryStore journal;
+  private final @Nullable DirectoryStore journal;
 
   /** Creates a journal in a folder. With a null folder, nothing is recorded. */
-  public PartialFiles(Path folder) {
+  public PartialFiles(@Nullable Path folder) {
     journal = folder == null ? null : new DirectoryStore(folder);
   }
 
@@ -36,18 +38,18 @@ public final class PartialFiles {
       return task.get();
     }
     String key = UUID.randomUUID().toString();
-    attempt(() -> journal.put(key, Bytes.utf8(target.toString())));
+    attempt(journal -> journal.put(key, Bytes.utf8(target.toString())));
     try {
       return task.get();
     } finally {
-      attempt(() -> journal.delete(key));
+      attempt(journal -> journal.delete(key));
     }
   }
 
   /** Deletes the partial files of all recorded tasks. Call it before any task starts. */
   public void cleanUp() {
     attempt(
-        () ->
+        journal ->
             journal
                 .list("")
                 .forEach(
@@ -72,10 +74,10 @@ public final class PartialFiles {
   }
 
   /** A full data disk must not prevent an export to another disk. */
-  private void attempt(Runnable action) {
+  private void attempt(Consumer<DirectoryStore> action) {
     try {
       if (journal != null) {
-        action.run();
+        action.accept(journal);
       }
     } catch (BackupException e) {
       LOG.warn("Cannot track partial files: {}", e.getMessage());

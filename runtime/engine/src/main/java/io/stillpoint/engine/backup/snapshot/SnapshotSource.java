@@ -19,12 +19,14 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -141,7 +143,7 @@ public final class SnapshotSource {
       try (Lease<StorageEngine> lease =
           backends.lease(servingCopy(registration(account, table)).instance())) {
         if (lease.service().limits().permits() > 0) {
-          throw new TransientException(e.getMessage(), e);
+          throw new TransientException(Throwables.message(e), e);
         }
       }
       return openLogical(account, table, purpose);
@@ -156,7 +158,7 @@ public final class SnapshotSource {
   }
 
   private OpenSnapshot track(
-      SnapshotEngine engine,
+      @Nullable SnapshotEngine engine,
       TableSnapshot opened,
       String instance,
       String purpose,
@@ -186,7 +188,7 @@ public final class SnapshotSource {
     return locator.locate(row, Deadline.after(TIMEOUT)).orElseThrow(() -> notFound(row.name()));
   }
 
-  private static boolean isServing(TableSwap swap) {
+  private static boolean isServing(@Nullable TableSwap swap) {
     return swap == null || swap.serves();
   }
 

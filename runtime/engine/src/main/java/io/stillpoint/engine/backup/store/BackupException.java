@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup.store;
 
 import io.stillpoint.protocol.error.ClientMessages;
+import org.jspecify.annotations.Nullable;
 
 /** Reports a failing store or unusable files. */
 public final class BackupException extends RuntimeException implements ClientMessages.Source {
@@ -14,7 +15,7 @@ public final class BackupException extends RuntimeException implements ClientMes
   }
 
   /** Like {@link #BackupException(String)}, with a cause that may be null. */
-  public BackupException(String message, Throwable cause) {
+  public BackupException(String message, @Nullable Throwable cause) {
     super(message, cause);
     retryable = false;
     clientMessage = message;
@@ -24,7 +25,7 @@ public final class BackupException extends RuntimeException implements ClientMes
    * Creates a failure of the store itself. Only operators read the message, so it may name hosts
    * and paths. The cause may be null.
    */
-  public BackupException(String message, boolean retryable, Throwable cause) {
+  public BackupException(String message, boolean retryable, @Nullable Throwable cause) {
     super(message, cause);
     this.retryable = retryable;
     clientMessage = "The backup store or bucket is unavailable.";

@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -50,7 +51,7 @@ public final class DirectoryStore implements BackupStore {
     Path file = resolve(key);
     Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".part");
     try {
-      createFolder(file.getParent());
+      createFolder(parentOf(file));
       requireSpace(content.length());
       try (FileChannel channel =
           FileChannel.open(
@@ -63,7 +64,7 @@ public final class DirectoryStore implements BackupStore {
       } finally {
         Files.deleteIfExists(temporary);
       }
-      sync(file.getParent());
+      sync(parentOf(file));
     } catch (IOException e) {
       throw failure("write", key, e);
     }
@@ -83,9 +84,9 @@ public final class DirectoryStore implements BackupStore {
 
   private static void createFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
-      createFolder(folder.getParent());
+      createFolder(parentOf(folder));
       Files.createDirectories(folder, permissions("rwx------"));
-      sync(folder.getParent());
+      sync(parentOf(folder));
     }
   }
 
@@ -143,7 +144,7 @@ public final class DirectoryStore implements BackupStore {
     Path file = resolve(key);
     try {
       if (Files.deleteIfExists(file)) {
-        sync(file.getParent());
+        sync(parentOf(file));
       }
     } catch (DirectoryNotEmptyException e) {
       // A folder is not an object.
@@ -187,7 +188,7 @@ public final class DirectoryStore implements BackupStore {
   private Path resolve(String key) {
     try {
       Path file = root.resolve(BackupStore.requireInside(key));
-      for (Path path = file; !path.equals(root); path = path.getParent()) {
+      for (Path path = file; !path.equals(root); path = parentOf(path)) {
         if (Files.isSymbolicLink(path)) {
           throw new BackupException(
               "The symbolic link '"
@@ -209,5 +210,9 @@ public final class DirectoryStore implements BackupStore {
   @Override
   public String toString() {
     return root.toString();
+  }
+
+  private static Path parentOf(Path path) {
+    return Objects.requireNonNull(path.getParent());
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup.store;
 
 import java.net.URI;
+import org.jspecify.annotations.Nullable;
 
 /** Creates stores on S3-compatible servers. The S3 bundle registers this service. Thread-safe. */
 public interface S3Connector {
@@ -15,7 +16,7 @@ public interface S3Connector {
   record Address(
       String bucket,
       String prefix,
-      URI endpoint,
+      @Nullable URI endpoint,
       String region,
       String accessKey,
       String secretKey) {}

@@ -16,6 +16,7 @@ import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines when an item expires, and the entries of the hidden index that orders a table's items by
@@ -39,14 +40,14 @@ public final class ExpiryIndex {
   private ExpiryIndex() {}
 
   /** Returns whether an item, which is null if it does not exist, is due for deletion. */
-  public static boolean isExpired(TimeToLive ttl, StoredItem item, long now) {
+  public static boolean isExpired(TimeToLive ttl, @Nullable StoredItem item, long now) {
     OptionalLong expiry = expiry(ttl, item);
     return expiry.isPresent()
         && expiry.getAsLong() <= now
         && expiry.getAsLong() >= now - MAX_AGE_SECONDS;
   }
 
-  private static OptionalLong expiry(TimeToLive ttl, StoredItem item) {
+  private static OptionalLong expiry(TimeToLive ttl, @Nullable StoredItem item) {
     return item != null
             && item.attribute(ttl.attribute()) instanceof AttributeValue.N time
             && time.value().signum() > 0
@@ -56,14 +57,15 @@ public final class ExpiryIndex {
   }
 
   /** Returns a stored item's entry, or null if the item has no expiry time. */
-  public static Entry entry(TimeToLive ttl, Entry item) {
+  public static @Nullable Entry entry(TimeToLive ttl, Entry item) {
     return entry(ttl, item.key(), StoredItem.of(item), item.writeId());
   }
 
   /** Returns an item's entry, or null if the item is null or has no expiry time. */
-  public static Entry entry(TimeToLive ttl, EntryKey itemKey, StoredItem item, WriteId writeId) {
+  public static @Nullable Entry entry(
+      TimeToLive ttl, EntryKey itemKey, @Nullable StoredItem item, WriteId writeId) {
     OptionalLong expiry = expiry(ttl, item);
-    if (expiry.isEmpty()) {
+    if (item == null || expiry.isEmpty()) {
       return null;
     }
     Bytes digest = KeyCodec.digest(itemKey);

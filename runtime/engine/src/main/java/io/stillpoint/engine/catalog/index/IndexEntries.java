@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the secondary index entries of an item. Writes, backfills and swaps all use this class,
@@ -42,12 +43,15 @@ public final class IndexEntries {
   public static void changes(
       TableDefinition table,
       EntryKey baseKey,
-      Map<String, AttributeValue> old,
-      StoredItem item,
+      @Nullable Map<String, AttributeValue> old,
+      @Nullable StoredItem item,
       WriteId writeId,
       Consumer<Change> out) {
     List<IndexDefinition> indexes = table.indexes();
-    Bytes digest = indexes.isEmpty() ? null : KeyCodec.digest(baseKey);
+    if (indexes.isEmpty()) {
+      return;
+    }
+    Bytes digest = KeyCodec.digest(baseKey);
     for (int i = 0; i < indexes.size(); i++) {
       IndexDefinition index = indexes.get(i);
       if (!index.isMaintained()) {
@@ -58,7 +62,7 @@ public final class IndexEntries {
       if (before != null && !before.equals(after)) {
         out.accept(Change.delete(table.id(), index.space(), before, Expectation.any()));
       }
-      if (after != null) {
+      if (item != null && after != null) {
         out.accept(
             Change.put(
                 table.id(),
@@ -71,12 +75,12 @@ public final class IndexEntries {
   }
 
   /** Returns the key of an item's index entry, or null if the item is not in the index. */
-  public static EntryKey key(
+  public static @Nullable EntryKey key(
       IndexDefinition index, EntryKey baseKey, Map<String, AttributeValue> item) {
     return key(index, KeyCodec.digest(baseKey), item);
   }
 
-  private static EntryKey key(
+  private static @Nullable EntryKey key(
       IndexDefinition index, Bytes baseDigest, Map<String, AttributeValue> item) {
     return IndexKeys.isIndexed(index, item) ? IndexEntry.key(index, baseDigest, item) : null;
   }

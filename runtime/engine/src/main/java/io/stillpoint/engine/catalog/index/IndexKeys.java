@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates index key attributes. DynamoDB rejects a write with an invalid index key, but omits
@@ -95,7 +96,7 @@ public final class IndexKeys {
 
   /** Validates the attributes named in {@code updated}, or all of them if it is null. */
   private static void check(
-      TableDefinition table, Map<String, AttributeValue> item, Set<String> updated) {
+      TableDefinition table, Map<String, AttributeValue> item, @Nullable Set<String> updated) {
     try {
       table.maintainedIndexes().forEach(index -> check(index, item, updated));
     } catch (ServiceException e) {
@@ -108,7 +109,7 @@ public final class IndexKeys {
   }
 
   private static void check(
-      IndexDefinition index, Map<String, AttributeValue> item, Set<String> updated) {
+      IndexDefinition index, Map<String, AttributeValue> item, @Nullable Set<String> updated) {
     if (checkedLength(index, index.key().partition(), item, updated) > MAX_HASH_BYTES) {
       throw ServiceException.invalidParameter(
           "Size of hashkey has exceeded the maximum size limit of2048 bytes");
@@ -127,7 +128,7 @@ public final class IndexKeys {
       IndexDefinition index,
       List<KeyAttribute> attributes,
       Map<String, AttributeValue> item,
-      Set<String> updated) {
+      @Nullable Set<String> updated) {
     int total = 0;
     boolean written = false;
     for (KeyAttribute attribute : attributes) {

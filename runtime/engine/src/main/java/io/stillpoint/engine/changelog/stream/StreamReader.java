@@ -1,5 +1,7 @@
 package io.stillpoint.engine.changelog.stream;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.changelog.ChangeLog;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +55,7 @@ public final class StreamReader {
    *
    * @param next null at the end of a closed shard
    */
-  public record Records(Shard shard, List<LogRecord> records, ShardIterator next) {}
+  public record Records(Shard shard, List<LogRecord> records, @Nullable ShardIterator next) {}
 
   /**
    * Opens a stream and sequences recent writes, so that readers need not wait for the background
@@ -106,9 +109,10 @@ public final class StreamReader {
         switch (request.type()) {
           case TRIM_HORIZON -> Chunk.firstPosition(span().start());
           case LATEST -> latestPosition();
-          case AT_TIMESTAMP -> positionAt(request.timestamp());
-          case AT_SEQUENCE_NUMBER -> position(shard, request.sequenceNumber());
-          case AFTER_SEQUENCE_NUMBER -> position(shard, request.sequenceNumber()) + 1;
+          case AT_TIMESTAMP -> positionAt(requireNonNull(request.timestamp()));
+          case AT_SEQUENCE_NUMBER -> position(shard, requireNonNull(request.sequenceNumber()));
+          case AFTER_SEQUENCE_NUMBER ->
+              position(shard, requireNonNull(request.sequenceNumber())) + 1;
         };
     return new ShardIterator(ref, shard.number(), position, now);
   }

@@ -3,6 +3,7 @@ package io.stillpoint.engine.dynamodb.auth;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
+import org.jspecify.annotations.Nullable;
 
 /** Determines who sent a request. Implementations are thread-safe. */
 public interface Authenticator {
@@ -21,7 +22,7 @@ public interface Authenticator {
    *
    * @throws io.stillpoint.protocol.error.ServiceException if the request must be rejected
    */
-  default void checkHeaders(Envelope envelope) {}
+  default void checkHeaders(@Nullable Envelope envelope) {}
 
   /** Returns whether {@link #authenticate} may block. Once false, it stays false. */
   default boolean mayBlock() {

@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** An access key with its decrypted secret. Thread-safe. */
 final class Credential {
@@ -18,7 +19,7 @@ final class Credential {
   private final String secret;
 
   /** The signing key of the last valid request. A client's scope changes once a day. */
-  private volatile SigningKey cached;
+  private volatile @Nullable SigningKey cached;
 
   Credential(StoredKey key, String secret) {
     this.key = key;
@@ -32,11 +33,9 @@ final class Credential {
   /** Returns whether this key produced the signature. The comparison takes constant time. */
   boolean verify(RequestSignature signature, String stringToSign) {
     try {
-      SigningKey signing = cached;
-      boolean miss = signing == null || !signing.scope().equals(signature.scope());
-      if (miss) {
-        signing = derive(signature.scope());
-      }
+      SigningKey known = cached;
+      boolean miss = known == null || !known.scope().equals(signature.scope());
+      SigningKey signing = known == null || miss ? derive(signature.scope()) : known;
       byte[] expected = ((Mac) signing.prototype().clone()).doFinal(utf8(stringToSign));
       boolean valid =
           MessageDigest.isEqual(utf8(Bytes.wrap(expected).hex()), utf8(signature.value()));

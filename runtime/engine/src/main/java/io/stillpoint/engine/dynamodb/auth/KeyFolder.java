@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
@@ -62,7 +64,7 @@ record KeyFolder(Path folder, SettingsSource settings) {
       Files.deleteIfExists(temporary);
     }
     sync(folder);
-    sync(folder.toAbsolutePath().getParent());
+    sync(requireNonNull(folder.toAbsolutePath().getParent()));
   }
 
   private static void sync(Path path) throws IOException {

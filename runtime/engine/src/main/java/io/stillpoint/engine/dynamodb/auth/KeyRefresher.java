@@ -6,6 +6,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -34,9 +35,9 @@ public final class KeyRefresher {
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   /** Confined to the refresher's thread, as is the registration. Null until published. */
-  private SignaturePolicy published;
+  private @Nullable SignaturePolicy published;
 
-  private ServiceRegistration<SignaturePolicy> registration;
+  private @Nullable ServiceRegistration<SignaturePolicy> registration;
 
   @Activate
   public KeyRefresher(BundleContext context, @Reference KeyRing ring) {

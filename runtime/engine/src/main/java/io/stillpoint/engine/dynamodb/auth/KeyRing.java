@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -67,7 +68,7 @@ public final class KeyRing {
   private final Set<String> revoked = new TreeSet<>();
 
   /** Null until the first refresh. */
-  private volatile State state;
+  private volatile @Nullable State state;
 
   @Activate
   public KeyRing(
@@ -92,7 +93,7 @@ public final class KeyRing {
 
   /** Returns the operator's messages from the last refresh. Does not block. */
   public List<String> problems() {
-    return isLoaded() ? state.problems() : List.of();
+    return state != null ? state.problems() : List.of();
   }
 
   /** Returns whether signatures are required but there is no active key. Does not block. */
@@ -115,7 +116,7 @@ public final class KeyRing {
    * keys in use. Those keep working, but only until the server restarts.
    */
   public Optional<String> masterKeyProblem() {
-    return isLoaded() ? masterKeyProblem(state.usable()) : Optional.empty();
+    return state != null ? masterKeyProblem(state.usable()) : Optional.empty();
   }
 
   private Optional<String> masterKeyProblem(Map<String, Credential> usable) {
@@ -141,7 +142,7 @@ public final class KeyRing {
     if (!isLoaded()) {
       refresh();
     }
-    return state;
+    return Objects.requireNonNull(state);
   }
 
   /** Reads the keys again, and returns them by name, including the revoked ones. */
@@ -254,7 +255,7 @@ public final class KeyRing {
     }
     keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
     boolean required =
-        syncFolder(!stored.isEmpty() || (isLoaded() && state.signaturesRequired()), problems);
+        syncFolder(!stored.isEmpty() || (state != null && state.signaturesRequired()), problems);
     publish(required, keys, problems);
     List<StoredKey> restored =
         keys.stream().filter(key -> !key.isRevoked() && revoked.contains(key.id())).toList();
@@ -295,7 +296,7 @@ public final class KeyRing {
       if (revoked.contains(key.id())) {
         continue;
       }
-      Credential known = isLoaded() ? state.usable().get(key.id()) : null;
+      Credential known = state != null ? state.usable().get(key.id()) : null;
       try {
         usable.put(
             key.id(),

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
@@ -24,7 +26,7 @@ final class MasterKey {
 
   /** Reads the master key, which is random text rather than a password. */
   MasterKey(SecretReference reference) throws IOException {
-    String text = reference.resolve().strip();
+    String text = requireNonNull(reference.resolve()).strip();
     if (text.length() < MIN_LENGTH) {
       throw new IOException(
           "the master key " + reference + " is shorter than " + MIN_LENGTH + " characters");

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The decoded parameters of a query string, in the order sent. */
 record QueryString(List<Map.Entry<String, String>> parameters) {
@@ -32,7 +33,7 @@ record QueryString(List<Map.Entry<String, String>> parameters) {
   }
 
   /** Returns the first value of a parameter, or null if it is absent. */
-  String get(String name) {
+  @Nullable String get(String name) {
     for (Map.Entry<String, String> parameter : parameters) {
       if (parameter.getKey().equals(name)) {
         return parameter.getValue();

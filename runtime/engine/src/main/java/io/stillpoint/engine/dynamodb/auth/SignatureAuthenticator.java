@@ -1,11 +1,14 @@
 package io.stillpoint.engine.dynamodb.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -39,7 +42,8 @@ public final class SignatureAuthenticator implements Authenticator {
     }
     RequestSignature signature = SignatureParser.parse(envelope);
     Credential credential = credentialFor(signature, keys);
-    if (!credential.verify(signature, signature.stringToSign(envelope, request.body()))) {
+    if (!credential.verify(
+        signature, signature.stringToSign(requireNonNull(envelope), request.body()))) {
       throw new ServiceException(
           ErrorType.INVALID_SIGNATURE,
           "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
@@ -49,13 +53,13 @@ public final class SignatureAuthenticator implements Authenticator {
   }
 
   @Override
-  public void checkHeaders(Envelope envelope) {
+  public void checkHeaders(@Nullable Envelope envelope) {
     if (ring.isLoaded() && !acceptsUnsigned(ring.state(), envelope)) {
       credentialFor(SignatureParser.parse(envelope), ring.state());
     }
   }
 
-  private static boolean acceptsUnsigned(KeyRing.State keys, Envelope envelope) {
+  private static boolean acceptsUnsigned(KeyRing.State keys, @Nullable Envelope envelope) {
     return !keys.signaturesRequired() && (envelope == null || envelope.isLoopback());
   }
 

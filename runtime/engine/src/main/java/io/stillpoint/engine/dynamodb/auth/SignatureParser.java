@@ -12,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a signature from the Authorization header or the query string. Errors never quote the
@@ -28,7 +29,7 @@ final class SignatureParser {
    *
    * @throws ServiceException if the signature is missing or malformed
    */
-  static RequestSignature parse(Envelope envelope) {
+  static RequestSignature parse(@Nullable Envelope envelope) {
     if (envelope != null) {
       QueryString query = QueryString.parse(envelope.query());
       String authorization = header(envelope, "authorization");
@@ -172,7 +173,7 @@ final class SignatureParser {
     throw incomplete("Date must be in ISO-8601 'basic format'.");
   }
 
-  private static String header(Envelope envelope, String name) {
+  private static @Nullable String header(Envelope envelope, String name) {
     List<String> values = envelope.headers(name);
     return values.isEmpty() ? null : values.get(0);
   }

@@ -21,6 +21,7 @@ import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -178,7 +180,7 @@ public final class BackupOperations {
   /**
    * Starts restoring a backup in its own account. A null instance selects the configured placement.
    */
-  public BackupJob restore(Backup backup, RestoreTarget target, String instance) {
+  public BackupJob restore(Backup backup, RestoreTarget target, @Nullable String instance) {
     BackupInfo info = backup.info();
     if (backup.state() != BackupCatalog.State.AVAILABLE) {
       throw new ServiceException(ErrorType.BACKUP_IN_USE, "Backup is being created: " + info.arn());
@@ -187,7 +189,7 @@ public final class BackupOperations {
         planRestore(
                 info.table(),
                 target,
-                new RestoreSummary(info.arn(), info.tableArn(), info.origin().time()))
+                new RestoreSummary(info.arn(), info.tableArn(), info.requireOrigin().time()))
             .with(Parameter.FOLDER, info.folder()),
         instance);
   }
@@ -228,13 +230,13 @@ public final class BackupOperations {
    * Creates the table of a planned restore and starts filling it. A null instance selects the
    * configured placement.
    */
-  public BackupJob startRestore(BackupJob job, String instance) {
+  public BackupJob startRestore(BackupJob job, @Nullable String instance) {
     try {
       return service.startLoading(
           job, tables.place(job.table().name(), instance, TableData.defaultDeadline()));
     } catch (ServiceException e) {
       throw e.type() == ErrorType.RESOURCE_IN_USE
-          ? new ServiceException(ErrorType.TABLE_ALREADY_EXISTS, e.getMessage())
+          ? new ServiceException(ErrorType.TABLE_ALREADY_EXISTS, Throwables.message(e))
           : e;
     }
   }

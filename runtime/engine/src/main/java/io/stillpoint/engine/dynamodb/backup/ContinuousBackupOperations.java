@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements UpdateContinuousBackups and DescribeContinuousBackups, and selects the archive for a
@@ -240,7 +241,7 @@ final class ContinuousBackupOperations {
   }
 
   private static RecoveryWindow select(
-      List<RecoveryWindow> windows, String table, Instant time, ErrorType invalidTime) {
+      List<RecoveryWindow> windows, String table, @Nullable Instant time, ErrorType invalidTime) {
     if (windows.isEmpty()) {
       throw new ServiceException(
           ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,

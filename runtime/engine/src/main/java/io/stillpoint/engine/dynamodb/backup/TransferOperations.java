@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements ImportTable, ExportTableToPointInTime and their Describe and List operations.
@@ -122,7 +123,7 @@ final class TransferOperations {
   /** Starts a job, or returns the job that an earlier request with the same token started. */
   private BackupJob startOnce(
       BackupJob job,
-      String token,
+      @Nullable String token,
       Json.Obj request,
       ErrorType conflict,
       UnaryOperator<BackupJob> start) {
@@ -239,7 +240,7 @@ final class TransferOperations {
         .member("S3Bucket", job.get(Parameter.BUCKET))
         .member("S3KeyPrefix", job.get(Parameter.PREFIX))
         .endObject();
-    return ImportFormat.decode(job.get(Parameter.FORMAT))
+    return ImportFormat.decode(job.require(Parameter.FORMAT))
         .write(out)
         .member("ImportArn", job.arn())
         .member("ImportStatus", state);

@@ -52,7 +52,7 @@ public record BatchGetItemOperation(DataPlane engine) implements Operation {
       out.name(keys.table().requested()).array();
       for (ReadItem item : results.get(i)) {
         if (item.exists()) {
-          out.raw(item.json());
+          out.raw(item.requireJson());
         }
         capacity.addRead(
             keys.table(), null, CapacityUnits.read(keys.consistentRead()), item.size());

@@ -21,9 +21,9 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.BatchWriteItem;
 import io.stillpoint.protocol.model.ReturnItemCollectionMetrics;
 import io.stillpoint.protocol.model.StoredItem;
-import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -81,7 +81,7 @@ public record BatchWriteItemOperation(DataPlane engine) implements Operation {
     CompletionStage<Void> measured =
         request.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE
             ? metrics.measure(deadline).thenRun(() -> metrics.writeByTable(out))
-            : Stages.completed(null);
+            : CompletableFuture.completedFuture(null);
     return measured.thenApply(
         done -> {
           capacity.writeArray(out);

@@ -10,6 +10,7 @@ import io.stillpoint.protocol.model.ReturnConsumedCapacity;
 import io.stillpoint.protocol.model.TableRef;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the capacity that a request consumed, by table, and writes the response's {@code
@@ -29,7 +30,7 @@ public final class CapacityReport {
 
   /** Adds a read of {@code size} bytes from an index, or from the table if the index is null. */
   public void addRead(
-      TableRef table, IndexDefinition index, CapacityUnits.Access access, long size) {
+      TableRef table, @Nullable IndexDefinition index, CapacityUnits.Access access, long size) {
     if (isRequested()) {
       of(table).add(index, access, size);
     }

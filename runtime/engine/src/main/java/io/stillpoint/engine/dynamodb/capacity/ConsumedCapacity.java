@@ -4,6 +4,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Totals the capacity that a request consumed on one table and its indexes, in half units (API
@@ -22,7 +23,7 @@ final class ConsumedCapacity {
   }
 
   /** Adds an access of {@code size} bytes to an index, or to the table if the index is null. */
-  void add(IndexDefinition index, CapacityUnits.Access access, long size) {
+  void add(@Nullable IndexDefinition index, CapacityUnits.Access access, long size) {
     if (index == null) {
       table += charge(access, size);
       return;

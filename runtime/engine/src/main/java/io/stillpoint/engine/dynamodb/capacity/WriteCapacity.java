@@ -9,6 +9,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the capacity that one item write consumes (Amazon DynamoDB Developer Guide, "Using
@@ -49,15 +50,15 @@ final class WriteCapacity {
   private record ProjectedEntry(EntryKey key, Map<String, AttributeValue> attributes) {}
 
   /** Returns an item's entry in an index, or null if the item is null or not indexed. */
-  private static ProjectedEntry entryOf(
-      TableDefinition table, IndexDefinition index, EntryKey baseKey, StoredItem item) {
+  private static @Nullable ProjectedEntry entryOf(
+      TableDefinition table, IndexDefinition index, EntryKey baseKey, @Nullable StoredItem item) {
     EntryKey key = item == null ? null : IndexEntries.key(index, baseKey, item.attributes());
-    return key == null
+    return item == null || key == null
         ? null
         : new ProjectedEntry(key, IndexEntries.projected(table, index, item.attributes()));
   }
 
-  private static long size(StoredItem item) {
+  private static long size(@Nullable StoredItem item) {
     return item == null ? 0 : item.size();
   }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits a call to the bulkhead of each instance it accesses, or parks it while one of those
@@ -96,7 +97,7 @@ final class AdmissionController {
             });
   }
 
-  private RequestSuspension findSuspension(SortedSet<String> instances) {
+  private @Nullable RequestSuspension findSuspension(SortedSet<String> instances) {
     for (String instance : instances) {
       RequestSuspension suspension = backends.suspensions().find(instance);
       if (suspension != null) {

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Caller;
@@ -8,6 +10,7 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Decides whether a caller may run a call. Every request passes here before it is admitted. */
 final class Authorizer {
@@ -19,13 +22,13 @@ final class Authorizer {
    *
    * @throws ServiceException ACCESS_DENIED
    */
-  static void check(Caller caller, ApiOperation operation, Call call) {
+  static void check(Caller caller, @Nullable ApiOperation operation, Call call) {
     Grant grant = caller.grant();
     if (grant == null) {
       // The server has no access keys.
       return;
     }
-    if (!grant.role().includes(operation.role()) && !call.isReadOnly()) {
+    if (!grant.role().includes(requireNonNull(operation).role()) && !call.isReadOnly()) {
       throw denied(caller, operation, "because its role is " + grant.role());
     }
     List<TableRef> resources = call.resources();
@@ -50,6 +53,10 @@ final class Authorizer {
     return new ServiceException(
         ErrorType.ACCESS_DENIED,
         "User: arn:aws:iam::%s:user/%s is not authorized to perform: dynamodb:%s %s"
-            .formatted(caller.account(), caller.grant().keyName(), operation.apiName(), detail));
+            .formatted(
+                caller.account(),
+                requireNonNull(caller.grant()).keyName(),
+                operation.apiName(),
+                detail));
   }
 }

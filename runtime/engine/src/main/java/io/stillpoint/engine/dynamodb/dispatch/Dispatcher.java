@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -25,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates, parses, authorizes, admits and runs requests. Thread-safe.
@@ -88,7 +91,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   }
 
   @Override
-  public Response checkHeaders(Request request) {
+  public @Nullable Response checkHeaders(Request request) {
     try {
       authenticator.checkHeaders(request.envelope());
       return null;
@@ -121,9 +124,9 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     private final MemoryBudget.Reservation responseMemory = responseBudget.newReservation();
     private final long startNanos = System.nanoTime();
     private Request request;
-    private Call call;
-    private List<Bulkhead> bulkheads;
-    private ErrorType error;
+    private @Nullable Call call;
+    private @Nullable List<Bulkhead> bulkheads;
+    private @Nullable ErrorType error;
 
     InFlightRequest(Request request, Consumer<Response> reply) {
       this.request = request;
@@ -157,13 +160,14 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
         // Drop the large raw body now that it is parsed.
         request = request.withoutBody();
       }
+      Call parsed = call;
       long size = Math.max(request.body().length(), memory.bytes());
-      Stages.call(() -> admission.admit(request.caller().account(), call, size))
-          .whenComplete(this::start);
+      Stages.call(() -> admission.admit(request.caller().account(), parsed, size))
+          .whenComplete((entered, failure) -> start(parsed, entered, failure));
     }
 
     /** Runs the call, unless its admission failed. */
-    private void start(List<Bulkhead> entered, Throwable failure) {
+    private void start(Call call, List<Bulkhead> entered, Throwable failure) {
       if (failure != null) {
         reject(failure);
         return;
@@ -206,7 +210,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
     private void complete(Response response) {
       memory.close();
-      admission.release(bulkheads, () -> respond(response));
+      admission.release(requireNonNull(bulkheads), () -> respond(response));
     }
 
     private Response errorResponse(Throwable failure) {

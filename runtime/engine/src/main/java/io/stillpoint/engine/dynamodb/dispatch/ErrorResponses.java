@@ -17,8 +17,10 @@ import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ConditionFailedException;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.error.TransactionCanceledException;
 import io.stillpoint.protocol.json.JsonWriter;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,7 @@ final class ErrorResponses {
    * Returns the API error for a failure. Logs defects, backend faults and unknown outcomes, so that
    * lower layers need not.
    */
-  static ServiceException translate(Request request, Throwable failure) {
+  static ServiceException translate(Request request, @Nullable Throwable failure) {
     if (failure instanceof ServiceException service) {
       return service;
     }
@@ -76,10 +78,10 @@ final class ErrorResponses {
       return error(ErrorType.RESOURCE_NOT_FOUND, "Requested resource not found");
     }
     if (failure instanceof TableInUseException) {
-      return error(ErrorType.RESOURCE_IN_USE, failure.getMessage());
+      return error(ErrorType.RESOURCE_IN_USE, Throwables.message(failure));
     }
     if (failure instanceof LimitExceededException || failure instanceof UnsupportedException) {
-      return error(ErrorType.VALIDATION, failure.getMessage());
+      return error(ErrorType.VALIDATION, Throwables.message(failure));
     }
     if (failure instanceof InternalException || failure instanceof SnapshotExpiredException) {
       LOG.error("Request {} ({}) failed", request.id(), request.operation(), failure);
@@ -98,7 +100,7 @@ final class ErrorResponses {
     ErrorType type = failure.type();
     JsonWriter out = new JsonWriter().object().member("__type", type.wireName());
 
-    if (!failure.getMessage().isEmpty()) {
+    if (!Throwables.message(failure).isEmpty()) {
       out.member(type.messageMember(), ClientMessages.of(failure));
     }
     if (failure instanceof ConditionFailedException condition && condition.item() != null) {

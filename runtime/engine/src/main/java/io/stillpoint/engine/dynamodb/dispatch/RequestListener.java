@@ -3,6 +3,7 @@ package io.stillpoint.engine.dynamodb.dispatch;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.protocol.error.ErrorType;
+import org.jspecify.annotations.Nullable;
 
 /** Learns of each completed request. Called on any thread, and must not block. */
 @FunctionalInterface
@@ -15,5 +16,6 @@ public interface RequestListener {
    * @param error null if the request succeeded
    * @param nanos the time from its arrival to its response
    */
-  void record(Request request, Call call, String instance, ErrorType error, long nanos);
+  void record(
+      Request request, @Nullable Call call, String instance, @Nullable ErrorType error, long nanos);
 }

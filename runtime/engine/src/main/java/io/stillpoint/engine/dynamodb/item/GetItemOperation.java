@@ -51,7 +51,7 @@ public record GetItemOperation(DataPlane engine) implements Operation {
       ReadItem item = items.get(0);
       JsonWriter out = new JsonWriter(item.jsonLength() + 64).object();
       if (item.exists()) {
-        out.name("Item").raw(item.json());
+        out.name("Item").raw(item.requireJson());
       }
       CapacityReport capacity = new CapacityReport(returnCapacity);
       capacity.addRead(lookup.table(), null, CapacityUnits.read(lookup.consistent()), item.size());

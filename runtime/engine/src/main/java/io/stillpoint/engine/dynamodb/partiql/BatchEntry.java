@@ -20,6 +20,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.error.TransactionCanceledException.Reason;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.memory.MemoryBudget;
@@ -28,8 +29,11 @@ import io.stillpoint.protocol.model.StatementRequest;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.support.concurrent.Stages;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +44,12 @@ import org.slf4j.LoggerFactory;
 final class BatchEntry {
   private static final Logger LOG = LoggerFactory.getLogger(BatchEntry.class);
 
-  private BoundStatement statement;
-  private PointRead read;
-  private PointWrite write;
-  private ReadKey address;
-  private Bytes item;
-  private ServiceException error;
+  private @Nullable BoundStatement statement;
+  private @Nullable PointRead read;
+  private @Nullable PointWrite write;
+  private @Nullable ReadKey address;
+  private @Nullable Bytes item;
+  private @Nullable ServiceException error;
 
   BatchEntry(StatementCache cache, StatementRequest request) {
     try {
@@ -57,34 +61,41 @@ final class BatchEntry {
   }
 
   /** Returns the statement, or null if it could not be parsed. */
-  BoundStatement statement() {
+  @Nullable BoundStatement statement() {
     return statement;
   }
 
   /** Returns the item that the statement names, or null if it has not been planned. */
-  ReadKey address() {
+  @Nullable ReadKey address() {
     return address;
+  }
+
+  private BoundStatement bound() {
+    return Objects.requireNonNull(statement, "statement");
+  }
+
+  private PointWrite write() {
+    return Objects.requireNonNull(write, "write");
   }
 
   CompletionStage<Void> plan(TableAccess access, String account, Deadline deadline) {
     return attempt(
         () ->
-            access.validate(
-                account, statement.table(), deadline, table -> plan(table.definition())));
+            access.validate(account, bound().table(), deadline, table -> plan(table.definition())));
   }
 
   private void plan(TableDefinition table) {
-    if (statement.isSelect()) {
-      read = PointRead.require(statement, table, "BatchExecuteStatement");
+    if (bound().isSelect()) {
+      read = PointRead.require(bound(), table, "BatchExecuteStatement");
     } else {
-      write = PointWrite.of(statement, table);
+      write = PointWrite.of(bound(), table);
     }
     address =
         new ReadKey(
             table.id(),
             Spaces.ITEMS,
             ItemEntry.key(
-                table.key(), read == null ? write.action().key() : read.lookup().keys().get(0)));
+                table.key(), read == null ? write().action().key() : read.lookup().keys().get(0)));
   }
 
   CompletionStage<Void> execute(
@@ -102,8 +113,8 @@ final class BatchEntry {
           }
           boolean mayReturnItem =
               read != null
-                  || write.returning() != ReturnValues.NONE
-                  || statement.request().returnsItemOnFailure();
+                  || write().returning() != ReturnValues.NONE
+                  || bound().request().returnsItemOnFailure();
           CompletionStage<Integer> reserved =
               mayReturnItem ? offloader.growForItems(memory, 1, deadline) : Stages.completed(1);
           return reserved
@@ -120,8 +131,9 @@ final class BatchEntry {
 
   private CompletionStage<Bytes> run(
       DataPlane engine, String account, CapacityReport capacity, Deadline deadline) {
+    PointRead read = this.read;
     return read == null
-        ? write.execute(engine.writer(), account, capacity, deadline)
+        ? write().execute(engine.writer(), account, capacity, deadline)
         : engine
             .reader()
             .get(account, read.lookup(), deadline)
@@ -131,7 +143,7 @@ final class BatchEntry {
   /** Never fails the whole request, because a 503 would wrongly cover the statements before it. */
   private CompletionStage<Void> attempt(Supplier<CompletionStage<Void>> stage) {
     if (error != null) {
-      return Stages.completed(null);
+      return CompletableFuture.completedFuture(null);
     }
     return Stages.call(stage)
         .exceptionally(
@@ -147,11 +159,11 @@ final class BatchEntry {
     } else if (e instanceof TransientException || e instanceof StaleRevisionException) {
       return ServiceException.of(ErrorType.SERVICE_UNAVAILABLE, e);
     } else if (e instanceof LimitExceededException || e instanceof UnsupportedException) {
-      return ServiceException.validation(e.getMessage());
+      return ServiceException.validation(Throwables.message(e));
     } else if (e instanceof TableNotFoundException) {
       return TableDirectory.notFound();
     } else if (e instanceof StorageException) {
-      LOG.warn("A statement of a batch on table '{}' failed", statement.table().name(), e);
+      LOG.warn("A statement of a batch on table '{}' failed", bound().table().name(), e);
       return new ServiceException(
           ErrorType.INTERNAL_SERVER_ERROR,
           "The statement may or may not have been applied. Read the item before you send it again.");
@@ -170,12 +182,12 @@ final class BatchEntry {
       writeItem(out, reason.item());
       out.endObject();
     }
-    out.member("TableName", address == null ? null : statement.table().requested());
+    out.member("TableName", address == null ? null : bound().table().requested());
     writeItem(out, item);
     out.endObject();
   }
 
-  private static void writeItem(JsonWriter out, Bytes json) {
+  private static void writeItem(JsonWriter out, @Nullable Bytes json) {
     if (json != null) {
       out.name("Item").raw(json);
     }

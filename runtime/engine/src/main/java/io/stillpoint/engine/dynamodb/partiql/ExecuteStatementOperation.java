@@ -17,6 +17,7 @@ import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.StatementCache;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Maps ExecuteStatement requests and responses. */
 public record ExecuteStatementOperation(DataPlane engine, TableAccess access, StatementCache cache)
@@ -72,12 +73,12 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
       return (deadline, memory) -> select.read(engine.ranges(), account, request, memory, deadline);
     }
 
-    private PointRead pointRead(TableHandle table) {
+    private @Nullable PointRead pointRead(TableHandle table) {
       return request.nextToken() == null ? PointRead.of(statement, table.definition()) : null;
     }
 
     /** Builds the response for a statement that yields one item's JSON, or null. */
-    private static Bytes response(Bytes item, CapacityReport capacity) {
+    private static Bytes response(@Nullable Bytes item, CapacityReport capacity) {
       JsonWriter out =
           new JsonWriter((item == null ? 0 : item.length()) + 64).object().name("Items").array();
       if (item != null) {

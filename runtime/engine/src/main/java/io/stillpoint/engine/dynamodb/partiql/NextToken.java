@@ -7,6 +7,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import java.util.Base64;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The position at which a SELECT statement continues. The encoded token is valid on every server.
@@ -15,7 +16,7 @@ import java.util.Map;
  * @param query the position in the statement's list of queries; 0 for a scan
  * @param startKey the key after which that read continues, or null for its beginning
  */
-record NextToken(int query, Map<String, AttributeValue> startKey) {
+record NextToken(int query, @Nullable Map<String, AttributeValue> startKey) {
   static final NextToken START = new NextToken(0, null);
 
   private static final int DIGEST_BYTES = 32;
@@ -32,7 +33,7 @@ record NextToken(int query, Map<String, AttributeValue> startKey) {
    *
    * @throws ServiceException VALIDATION if it is malformed or belongs to another statement
    */
-  static NextToken decode(String text, BoundStatement statement) {
+  static NextToken decode(@Nullable String text, BoundStatement statement) {
     if (text == null) {
       return START;
     }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
@@ -23,6 +25,7 @@ import io.stillpoint.protocol.partiql.WhereClause;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a SELECT statement as a sequence of queries, or as a scan if it names no partition. */
 final class PagedSelect {
@@ -32,8 +35,8 @@ final class PagedSelect {
   private final Statement.Select select;
   private final List<KeyConditions> queries;
   private final boolean descending;
-  private final Condition filter;
-  private final Projection projection;
+  private final @Nullable Condition filter;
+  private final @Nullable Projection projection;
 
   /** Plans a statement. Throws a ValidationException if it does not fit the table. */
   PagedSelect(BoundStatement statement, TableDefinition table) {
@@ -51,7 +54,7 @@ final class PagedSelect {
   private KeySchema indexKey(TableDefinition table) {
     IndexDefinition index =
         table
-            .index(select.index())
+            .index(requireNonNull(select.index()))
             .orElseThrow(
                 () -> ServiceException.validation("The table does not have the specified index"));
 
@@ -82,7 +85,7 @@ final class PagedSelect {
   private final class ResultPage {
     private final JsonWriter out = new JsonWriter().object().name("Items").array();
     private final CapacityReport capacity;
-    private NextToken next;
+    private @Nullable NextToken next;
     private int limit;
     private long bytes;
 
@@ -104,7 +107,7 @@ final class PagedSelect {
               filter,
               projection,
               limit,
-              next.startKey());
+              requireNonNull(next).startKey());
       CompletionStage<ItemPage> read =
           queries.isEmpty()
               ? reader.scan(account, spec, null, memory, deadline)
@@ -112,11 +115,11 @@ final class PagedSelect {
                   account, spec, queries.get(next.query()), descending, memory, deadline);
       return read.thenApply(
           page -> {
-            page.items().forEach(item -> out.raw(item.json()));
+            requireNonNull(page.items()).forEach(item -> out.raw(item.requireJson()));
             capacity.addPage(spec, page);
             limit -= page.scannedCount();
             bytes += page.scannedBytes();
-            next = after(next.query(), page);
+            next = after(requireNonNull(next).query(), page);
             // Each query replaces the reservation, which must still cover the items so far.
             return next != null
                 && next.startKey() == null
@@ -139,7 +142,7 @@ final class PagedSelect {
   }
 
   /** Returns the position after a page, or null at the end of the results. */
-  private NextToken after(int query, ItemPage page) {
+  private @Nullable NextToken after(int query, ItemPage page) {
     if (page.lastKey() != null) {
       return new NextToken(query, page.lastKey());
     }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
@@ -16,6 +18,7 @@ import io.stillpoint.protocol.partiql.Statement;
 import io.stillpoint.protocol.partiql.WhereClause;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A SELECT statement that names one item by its primary key.
@@ -23,9 +26,9 @@ import java.util.Map;
  * @param filter null if the WHERE clause has only the key
  * @param projection null for all attributes
  */
-record PointRead(KeyLookup lookup, Condition filter, Projection projection) {
+record PointRead(KeyLookup lookup, @Nullable Condition filter, @Nullable Projection projection) {
   /** Plans a statement, or returns null if it is not such a read. */
-  static PointRead of(BoundStatement statement, TableDefinition table) {
+  static @Nullable PointRead of(BoundStatement statement, TableDefinition table) {
     if (!(statement.syntax() instanceof Statement.Select select)
         || select.index() != null
         || !select.orderBy().isEmpty()) {
@@ -38,7 +41,9 @@ record PointRead(KeyLookup lookup, Condition filter, Projection projection) {
     }
     return new PointRead(
         new KeyLookup(select.table(), List.of(key), null, statement.request().consistentRead()),
-        where.isKeyConditionOnly() ? null : statement.binder().condition(where.root()),
+        where.isKeyConditionOnly()
+            ? null
+            : statement.binder().condition(requireNonNull(where.root())),
         statement.projection());
   }
 
@@ -57,18 +62,18 @@ record PointRead(KeyLookup lookup, Condition filter, Projection projection) {
   /**
    * Filters and projects the item that was read. Returns its JSON, or null if there is no result.
    */
-  Bytes result(ReadItem read) {
+  @Nullable Bytes result(ReadItem read) {
     if (!read.exists()) {
       return null;
     }
-    StoredItem item = StoredItem.of(read.size(), read.json());
+    StoredItem item = StoredItem.of(read.size(), read.requireJson());
     return filter == null || filter.test(item.attributes())
         ? ReadItem.of(item, projection).json()
         : null;
   }
 
   /** Returns the result of a read outside a transaction, and adds its cost to a report. */
-  Bytes result(ReadItem read, CapacityReport capacity) {
+  @Nullable Bytes result(ReadItem read, CapacityReport capacity) {
     capacity.addRead(lookup.table(), null, CapacityUnits.read(lookup.consistent()), read.size());
     return result(read);
   }

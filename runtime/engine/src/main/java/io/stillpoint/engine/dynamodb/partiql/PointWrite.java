@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.partiql;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.dynamodb.capacity.CapacityReport;
@@ -38,7 +40,9 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning) {
     ItemAction action =
         statement.syntax() instanceof Statement.Insert insert
             ? insert(
-                (AttributeValue.M) statement.values().get(insert.item().placeholder()), table.key())
+                (AttributeValue.M)
+                    requireNonNull(statement.values().get(insert.item().placeholder())),
+                table.key())
             : byKey(statement, statement.where(table.key()));
     return new PointWrite(statement.table(), action, statement.syntax().returning());
   }
@@ -71,7 +75,7 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning) {
         throw ServiceException.validation(
             "EXISTS() must contain a single item read with additional condition");
       }
-      return new CheckAction(key, precondition(statement, where.root()));
+      return new CheckAction(key, precondition(statement, requireNonNull(where.root())));
     }
     if (key == null) {
       throw ServiceException.validation(
@@ -79,7 +83,9 @@ record PointWrite(TableRef table, ItemAction action, ReturnValues returning) {
     }
     if (statement.syntax() instanceof Statement.Update update) {
       return new UpdateAction(
-          key, statement.binder().update(update.actions()), precondition(statement, where.root()));
+          key,
+          statement.binder().update(update.actions()),
+          precondition(statement, requireNonNull(where.root())));
     }
     // Deleting a missing item succeeds whatever the condition (Developer Guide, "Delete
     // statements").

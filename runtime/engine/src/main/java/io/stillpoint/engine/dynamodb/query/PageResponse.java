@@ -22,7 +22,7 @@ final class PageResponse {
     JsonWriter out = new JsonWriter(itemBytes + ENVELOPE_BYTES).object();
     if (items != null) {
       out.name("Items").array();
-      items.forEach(item -> out.raw(item.json()));
+      items.forEach(item -> out.raw(item.requireJson()));
       out.endArray();
     }
     out.member("Count", page.count()).member("ScannedCount", page.scannedCount());

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.stream;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.changelog.LogHead;
@@ -16,6 +18,7 @@ import io.stillpoint.protocol.model.DescribeStream;
 import io.stillpoint.protocol.model.StreamRef;
 import java.math.BigDecimal;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the responses of the Streams API. */
 final class StreamResponses {
@@ -42,7 +45,10 @@ final class StreamResponses {
 
   /** Writes the response of DescribeStream. The span is null while the table is being created. */
   static Bytes description(
-      DescribeStream request, TableDefinition table, StreamDefinition stream, LogHead.Span span) {
+      DescribeStream request,
+      TableDefinition table,
+      StreamDefinition stream,
+      LogHead.@Nullable Span span) {
     JsonWriter out = new JsonWriter().object().name("StreamDescription").object();
     identity(out, request.stream())
         .member("StreamStatus", status(stream, span))
@@ -64,11 +70,13 @@ final class StreamResponses {
       out.member("LastEvaluatedShardId", shards.get(request.limit() - 1).id());
     }
     out.name("Shards").array();
-    shards.stream().limit(request.limit()).forEach(shard -> shard(out, shard, span));
+    shards.stream()
+        .limit(request.limit())
+        .forEach(shard -> shard(out, shard, requireNonNull(span)));
     return out.endArray().endObject().endObject().toBytes();
   }
 
-  private static String status(StreamDefinition stream, LogHead.Span span) {
+  private static String status(StreamDefinition stream, LogHead.@Nullable Span span) {
     if (span == null) {
       return "ENABLING";
     } else if (span.isClosed()) {

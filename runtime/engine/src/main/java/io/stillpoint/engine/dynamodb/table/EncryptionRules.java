@@ -8,6 +8,7 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.SseSpecification;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores and reports SSESpecification. Stillpoint encrypts nothing itself, so it reports encryption
@@ -25,7 +26,7 @@ public final class EncryptionRules {
    * @throws ServiceException VALIDATION if encryption is requested but not declared
    */
   public static TableDefinition apply(
-      TableDefinition table, SseSpecification requested, EngineSettings settings) {
+      TableDefinition table, @Nullable SseSpecification requested, EngineSettings settings) {
     if (requested == null) {
       return table;
     }

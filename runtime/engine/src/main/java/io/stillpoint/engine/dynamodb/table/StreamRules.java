@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.table;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
@@ -8,20 +10,22 @@ import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.StreamSpecification;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** Applies and describes the stream setting of a table. */
 final class StreamRules {
   private StreamRules() {}
 
   /** Applies the specification of CreateTable, which may be null. */
-  static TableDefinition create(TableDefinition table, StreamSpecification requested) {
+  static TableDefinition create(TableDefinition table, @Nullable StreamSpecification requested) {
     return requested != null && requested.enabled()
         ? update(table, requested, table.created())
         : table;
   }
 
   /** Applies the specification of UpdateTable, which may be null. */
-  static TableDefinition update(TableDefinition table, StreamSpecification requested, Instant now) {
+  static TableDefinition update(
+      TableDefinition table, @Nullable StreamSpecification requested, Instant now) {
     if (requested == null) {
       return table;
     }
@@ -36,7 +40,7 @@ final class StreamRules {
     return table.with(
         ChangeLogSettings.SETTING,
         requested.enabled()
-            ? log.withNewStream(requested.viewType(), now)
+            ? log.withNewStream(requireNonNull(requested.viewType()), now)
             : log.withStreamDisabled(now));
   }
 

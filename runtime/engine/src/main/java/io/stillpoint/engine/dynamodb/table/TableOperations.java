@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -119,7 +120,7 @@ public final class TableOperations {
    * Returns the validated instance for a new table: the requested one or, if that is null, the
    * configured one.
    */
-  public String place(String table, String requested, Deadline deadline) {
+  public String place(String table, @Nullable String requested, Deadline deadline) {
     String instance = requested == null ? settings.current().instanceFor(table) : requested;
     checkPlacement(table, instance, deadline);
     return instance;
@@ -138,7 +139,7 @@ public final class TableOperations {
    *
    * @param due when it becomes ACTIVE; null if a restore or import will activate it
    */
-  public TableDefinition define(String account, CreateTable request, Instant due) {
+  public TableDefinition define(String account, CreateTable request, @Nullable Instant due) {
     List<IndexDefinition> indexes = new ArrayList<>();
     int space = Spaces.FIRST_INDEX;
     for (NewIndex index : request.indexes()) {

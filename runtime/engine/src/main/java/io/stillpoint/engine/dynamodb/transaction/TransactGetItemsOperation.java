@@ -45,7 +45,7 @@ public record TransactGetItemsOperation(DataPlane engine) implements Operation {
       out.object();
       // Unlike in other reads, DynamoDB omits an item whose projection is empty.
       if (item.hasAttributes()) {
-        out.name("Item").raw(item.json());
+        out.name("Item").raw(item.requireJson());
       }
       out.endObject();
       capacity.addRead(

@@ -50,9 +50,10 @@ record BaseItemFetcher(
     for (int i = 0; i < entries.size(); i++) {
       Entry item = items.get(i);
       boolean unchanged = item != null && item.writeId().equals(parsed.get(i).baseWriteId());
-      StoredItem image = StoredItem.of(item);
+      StoredItem image = StoredItem.ofNullable(item);
       result.add(
-          unchanged || (item != null && hasEntry(item.key(), image, entries.get(i)))
+          unchanged
+                  || (item != null && image != null && hasEntry(item.key(), image, entries.get(i)))
               ? image
               : null);
     }
@@ -61,7 +62,7 @@ record BaseItemFetcher(
 
   /** Returns whether another version of an item has an index entry with the same key. */
   private boolean hasEntry(EntryKey key, StoredItem item, Entry entry) {
-    return entry.key().equals(IndexEntries.key(source.index(), key, item.attributes()));
+    return entry.key().equals(IndexEntries.key(source.requireIndex(), key, item.attributes()));
   }
 
   private ReadKey itemKey(IndexEntry entry) {

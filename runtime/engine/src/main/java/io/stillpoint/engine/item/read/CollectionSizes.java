@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.read;
 
+import static java.util.Objects.requireNonNull;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.stillpoint.api.bytes.Bytes;
@@ -107,7 +109,8 @@ public final class CollectionSizes {
     AtomicReference<SortRange> remaining = new AtomicReference<>(SortRange.ALL);
     return Stages.loop(
         () -> {
-          KeyRange range = new KeyRange.OfPartition(partition, remaining.get(), false);
+          KeyRange range =
+              new KeyRange.OfPartition(partition, requireNonNull(remaining.get()), false);
           RangeRequest request =
               new RangeRequest(
                   table.at(), space, range, PAGE_ENTRIES, PAGE_BYTES, Fetch.HEADERS, false);

@@ -4,6 +4,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a query or scan.
@@ -18,10 +19,10 @@ import java.util.Map;
  * @param fetchedSizes the DynamoDB size of each item fetched from the table for a local index
  */
 public record ItemPage(
-    List<ReadItem> items,
+    @Nullable List<ReadItem> items,
     int count,
     int scannedCount,
-    Map<String, AttributeValue> lastKey,
-    IndexDefinition index,
+    @Nullable Map<String, AttributeValue> lastKey,
+    @Nullable IndexDefinition index,
     long scannedBytes,
     List<Long> fetchedSizes) {}

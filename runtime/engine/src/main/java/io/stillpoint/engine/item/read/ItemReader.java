@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.read;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -21,8 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads items by primary key: directly, as a batch, or as a transaction. Thread-safe.
@@ -84,7 +88,7 @@ public final class ItemReader {
     private final String account;
     private final MemoryBudget.Reservation memory;
     private final Deadline deadline;
-    private RuntimeException failure;
+    private @Nullable RuntimeException failure;
     private int keysRead;
     private long itemBytes;
     private long jsonBytes;
@@ -131,7 +135,7 @@ public final class ItemReader {
       if (e instanceof TransientException
           || (e instanceof ServiceException error && error.isRetryable())) {
         failure = e;
-        return Stages.completed(null);
+        return CompletableFuture.completedFuture(null);
       }
       throw e;
     }
@@ -194,7 +198,8 @@ public final class ItemReader {
 
   private static List<ReadItem> project(List<KeyLookup> lookups, List<Entry> entries) {
     return IntStream.range(0, entries.size())
-        .mapToObj(i -> ReadItem.of(StoredItem.of(entries.get(i)), lookups.get(i).projection()))
+        .mapToObj(
+            i -> ReadItem.of(StoredItem.ofNullable(entries.get(i)), lookups.get(i).projection()))
         .toList();
   }
 
@@ -202,7 +207,7 @@ public final class ItemReader {
     List<ReadKey> keys = new ArrayList<>();
     for (KeyLookup lookup : lookups) {
       try {
-        keys.addAll(lookup.encode(tables.get(lookup.table().name())));
+        keys.addAll(lookup.encode(requireNonNull(tables.get(lookup.table().name()))));
       } catch (ServiceException e) {
         // DynamoDB reports only the first invalid action.
         throw TransactionCanceledException.of(

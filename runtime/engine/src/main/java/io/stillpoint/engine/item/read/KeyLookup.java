@@ -15,6 +15,7 @@ import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read of items of one table by primary key.
@@ -25,7 +26,7 @@ import java.util.Map;
 public record KeyLookup(
     TableRef table,
     List<Map<String, AttributeValue>> keys,
-    Projection projection,
+    @Nullable Projection projection,
     boolean consistent) {
   /** Validates the lookup against the table's schema and encodes its keys. */
   List<ReadKey> encode(TableHandle handle) {
@@ -47,7 +48,7 @@ public record KeyLookup(
 
   List<ReadItem> project(List<Entry> entries) {
     List<ReadItem> items = new ArrayList<>(entries.size());
-    entries.forEach(entry -> items.add(ReadItem.of(StoredItem.of(entry), projection)));
+    entries.forEach(entry -> items.add(ReadItem.of(StoredItem.ofNullable(entry), projection)));
     return items;
   }
 }

@@ -1,6 +1,9 @@
 package io.stillpoint.engine.item.read;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.protocol.memory.MemoryBudget;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where a page ends: at the item limit, at 1 MB of evaluated data (Amazon DynamoDB
@@ -14,7 +17,7 @@ final class PageBounds {
   private static final int MAX_ENTRIES_PER_READ = 10_000;
 
   private final int limit;
-  private final MemoryBudget.Reservation memory;
+  private final MemoryBudget.@Nullable Reservation memory;
   private int scanned;
   private long size;
 
@@ -24,7 +27,7 @@ final class PageBounds {
    * @param limit maximum number of entries to evaluate, at least 1
    * @param memory the page's reservation; null if only entry headers are read
    */
-  PageBounds(int limit, MemoryBudget.Reservation memory) {
+  PageBounds(int limit, MemoryBudget.@Nullable Reservation memory) {
     this.limit = limit;
     this.memory = memory;
   }
@@ -39,7 +42,7 @@ final class PageBounds {
     size += entrySize;
     if (size > capacity() / 2 && capacity() < MAX_PAGE_BYTES) {
       // The page is outgrowing its initial reservation.
-      memory.growUpTo(MAX_PAGE_BYTES - capacity());
+      requireNonNull(memory).growUpTo(MAX_PAGE_BYTES - capacity());
     }
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.read;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -16,7 +18,9 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads, filters and projects one page of a query or scan. Items are parsed only for a filter or
@@ -38,13 +42,16 @@ final class PageReader {
   private final ReadOffloader offloader;
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
+
+  @SuppressWarnings("NullAway.Init") // Set by read(), which is called once and calls the rest.
   private PageBounds bounds;
+
   private int count;
   private long scannedBytes;
-  private Entry last;
+  private @Nullable Entry last;
 
   /** The part of the range that has not been read; null at its end. */
-  private KeyRange remaining;
+  private @Nullable KeyRange remaining;
 
   /** Creates a reader, validating the projection and filter against the source. */
   PageReader(ReadSource source, PageSpec spec, StorageEngine storage, ReadOffloader offloader) {
@@ -58,19 +65,25 @@ final class PageReader {
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
   CompletionStage<ItemPage> read(
-      KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
+      @Nullable KeyRange range, MemoryBudget.Reservation memory, Deadline deadline) {
     boolean readsValues = selection.needsValues(source);
     bounds = new PageBounds(spec.limit(), readsValues ? memory : null);
     remaining = range;
     KeyRange.Segment segment = range == null ? null : range.segment();
     CompletionStage<Void> reserved =
-        readsValues ? offloader.reservePage(memory, deadline) : Stages.completed(null);
+        readsValues
+            ? offloader.reservePage(memory, deadline)
+            : CompletableFuture.completedFuture(null);
     return reserved
-        .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(range, deadline))
+        .thenCompose(
+            held ->
+                range == null || segment == null
+                    ? fill(deadline)
+                    : fillSegment(range, segment, deadline))
         .thenApply(filled -> toPage(segment));
   }
 
-  private ItemPage toPage(KeyRange.Segment segment) {
+  private ItemPage toPage(KeyRange.@Nullable Segment segment) {
     boolean more = bounds.isFull() || remaining != null;
     return new ItemPage(
         selection.countOnly() ? null : items,
@@ -102,13 +115,14 @@ final class PageReader {
    * reports no position if it runs out of time. The engine then takes over, so that every request
    * makes progress.
    */
-  private CompletionStage<Void> fillSegment(KeyRange range, Deadline deadline) {
+  private CompletionStage<Void> fillSegment(
+      KeyRange range, KeyRange.Segment segment, Deadline deadline) {
     long quarter = deadline.remainingNanos() / 4;
     Deadline backendLimit = new Deadline(deadline.nanoTime() - 2 * quarter);
     Deadline stop = new Deadline(deadline.nanoTime() - quarter);
     // A start in another segment means that the backend has already timed out on this gap.
-    if (!range.first().equals(EntryKey.LEAST) && !range.segment().contains(range.first())) {
-      return filterSegment(range.segment(), stop, deadline);
+    if (!range.first().equals(EntryKey.LEAST) && !segment.contains(range.first())) {
+      return filterSegment(segment, stop, deadline);
     }
     return Stages.recover(
         fill(backendLimit),
@@ -117,14 +131,14 @@ final class PageReader {
           if (!(failure instanceof TransientException) || backendLimit.remainingNanos() > quarter) {
             throw failure;
           }
-          return filterSegment(range.segment(), stop, deadline);
+          return filterSegment(segment, stop, deadline);
         });
   }
 
   /** Reads all segments and keeps one, until the page is full or {@code stop} has passed. */
   private CompletionStage<Void> filterSegment(
       KeyRange.Segment segment, Deadline stop, Deadline deadline) {
-    remaining = new KeyRange.OfSpace(((KeyRange.OfSpace) remaining).from(), null);
+    remaining = new KeyRange.OfSpace(((KeyRange.OfSpace) requireNonNull(remaining)).from(), null);
     return Stages.loop(
         () ->
             readNext(UNFILTERED_ENTRIES_PER_READ, segment, deadline)
@@ -136,9 +150,10 @@ final class PageReader {
    *
    * @param only the segment whose entries to keep, or null to keep all
    */
-  private CompletionStage<Boolean> readNext(int limit, KeyRange.Segment only, Deadline deadline) {
+  private CompletionStage<Boolean> readNext(
+      int limit, KeyRange.@Nullable Segment only, Deadline deadline) {
     return storage
-        .range(request(remaining, limit), deadline)
+        .range(request(requireNonNull(remaining), limit), deadline)
         .thenCompose(
             page -> {
               List<Entry> kept =
@@ -155,7 +170,7 @@ final class PageReader {
             });
   }
 
-  private boolean advance(Page page, List<Entry> kept, List<StoredItem> fetched) {
+  private boolean advance(Page page, List<Entry> kept, @Nullable List<StoredItem> fetched) {
     addAll(kept, fetched);
     if (bounds.isFull() || !page.more()) {
       remaining = null;
@@ -177,18 +192,19 @@ final class PageReader {
         spec.consistent());
   }
 
-  private static KeyRange after(KeyRange range, Entry last) {
+  private static KeyRange after(@Nullable KeyRange range, Entry last) {
     if (range instanceof KeyRange.OfPartition p) {
       return new KeyRange.OfPartition(
           p.partition(),
           p.backwards() ? p.sorts().before(last.key().sort()) : p.sorts().after(last.key().sort()),
           p.backwards());
     }
-    return new KeyRange.OfSpace(last.key().next(), ((KeyRange.OfSpace) range).segment());
+    return new KeyRange.OfSpace(
+        last.key().next(), ((KeyRange.OfSpace) requireNonNull(range)).segment());
   }
 
   /** Adds entries or, if {@code fetched} is not null, the items that were fetched for them. */
-  private void addAll(List<Entry> entries, List<StoredItem> fetched) {
+  private void addAll(List<Entry> entries, @Nullable List<StoredItem> fetched) {
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       last = entries.get(i);
       if (fetched == null) {

@@ -6,6 +6,7 @@ import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.model.Select;
 import io.stillpoint.protocol.model.TableRef;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters that a query and a scan have in common.
@@ -19,10 +20,10 @@ import java.util.Map;
  */
 public record PageSpec(
     TableRef table,
-    String indexName,
+    @Nullable String indexName,
     boolean consistent,
-    Select select,
-    Condition filter,
-    Projection projection,
+    @Nullable Select select,
+    @Nullable Condition filter,
+    @Nullable Projection projection,
     int limit,
-    Map<String, AttributeValue> startKey) {}
+    @Nullable Map<String, AttributeValue> startKey) {}

@@ -11,6 +11,7 @@ import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between entry keys and the pagination keys {@code ExclusiveStartKey} and {@code
@@ -27,15 +28,15 @@ final class PaginationKeys {
    * @throws io.stillpoint.protocol.error.ServiceException VALIDATION if the key does not match the
    *     source's schema
    */
-  static EntryKey toEntryKey(
-      ReadSource source, Map<String, AttributeValue> startKey, boolean isQuery) {
+  static @Nullable EntryKey toEntryKey(
+      ReadSource source, @Nullable Map<String, AttributeValue> startKey, boolean isQuery) {
     if (startKey == null) {
       return null;
     }
     KeySchema base = source.table().definition().key();
     KeyValidation.checkStartKey(base, source.isIndex() ? source.key() : null, startKey, !isQuery);
     EntryKey key = ItemEntry.key(base, startKey);
-    return source.isIndex() ? IndexEntry.key(source.index(), key, startKey) : key;
+    return source.isIndex() ? IndexEntry.key(source.requireIndex(), key, startKey) : key;
   }
 
   /** Returns the {@code LastEvaluatedKey} for an entry. An index entry must include its value. */

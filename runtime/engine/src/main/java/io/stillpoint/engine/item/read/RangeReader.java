@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.read;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -22,6 +24,7 @@ import io.stillpoint.protocol.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes queries and scans on tables and indexes, one page per call. Thread-safe.
@@ -71,7 +74,7 @@ public final class RangeReader {
   public CompletionStage<ItemPage> scan(
       String account,
       PageSpec spec,
-      KeyRange.Segment segment,
+      KeyRange.@Nullable Segment segment,
       MemoryBudget.Reservation memory,
       Deadline deadline) {
     return access.withTable(
@@ -91,10 +94,13 @@ public final class RangeReader {
   }
 
   private static KeyRange scanRange(
-      ReadSource source, Map<String, AttributeValue> startKey, KeyRange.Segment segment) {
+      ReadSource source,
+      @Nullable Map<String, AttributeValue> startKey,
+      KeyRange.@Nullable Segment segment) {
     boolean marked = SegmentMarker.isMarked(startKey, segment);
     EntryKey start =
-        PaginationKeys.toEntryKey(source, marked ? SegmentMarker.strip(startKey) : startKey, false);
+        PaginationKeys.toEntryKey(
+            source, marked ? SegmentMarker.strip(requireNonNull(startKey)) : startKey, false);
     if (!marked
         && start != null
         && segment != null
@@ -115,8 +121,8 @@ public final class RangeReader {
    * @param start null for the first page
    * @return null if the range is empty
    */
-  private static KeyRange queryRange(
-      ReadSource source, KeyCondition condition, EntryKey start, boolean descending) {
+  private static @Nullable KeyRange queryRange(
+      ReadSource source, KeyCondition condition, @Nullable EntryKey start, boolean descending) {
     Bytes partition = KeyCodec.partition(source.key(), condition.partition());
     SortRange sorts =
         SortKeyLayout.within(
@@ -135,7 +141,7 @@ public final class RangeReader {
     return sorts.isEmpty() ? null : new KeyRange.OfPartition(partition, sorts, descending);
   }
 
-  private static SortRange sortRange(ReadSource source, RangeCondition condition) {
+  private static SortRange sortRange(ReadSource source, @Nullable RangeCondition condition) {
     if (condition == null) {
       return SortRange.ALL;
     }
@@ -146,13 +152,13 @@ public final class RangeReader {
    * Rejects a filter on attributes that the index does not project. DynamoDB does this for queries
    * but not for scans.
    */
-  private static void requireProjectedFilter(ReadSource source, Condition filter) {
+  private static void requireProjectedFilter(ReadSource source, @Nullable Condition filter) {
     List<String> missing =
         filter == null ? List.of() : source.unprojected(filter.attributes().mentioned());
     if (!missing.isEmpty()) {
       throw ServiceException.invalidParameter(
           "Secondary index "
-              + source.index().name()
+              + source.requireIndex().name()
               + " does not project one or more filter attributes: "
               + missing);
     }
@@ -162,7 +168,7 @@ public final class RangeReader {
    * Rejects a query filter on key attributes, which DynamoDB allows only in the key condition or in
    * PartiQL.
    */
-  private static void requireNonKeyFilter(ReadSource source, Condition filter) {
+  private static void requireNonKeyFilter(ReadSource source, @Nullable Condition filter) {
     if (filter == null || filter.kind() == ExpressionKind.STATEMENT) {
       return;
     }

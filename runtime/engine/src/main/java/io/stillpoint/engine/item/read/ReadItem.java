@@ -4,6 +4,8 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.model.StoredItem;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An item returned by a read. Without a projection, its stored JSON is passed through unparsed.
@@ -12,9 +14,9 @@ import io.stillpoint.protocol.model.StoredItem;
  * @param size the DynamoDB size in bytes before projection, on which capacity is charged; 0 if the
  *     item does not exist
  */
-public record ReadItem(Bytes json, long size) {
+public record ReadItem(@Nullable Bytes json, long size) {
   /** Projects an item. A null item is absent, and a null projection selects all attributes. */
-  public static ReadItem of(StoredItem item, Projection projection) {
+  public static ReadItem of(@Nullable StoredItem item, @Nullable Projection projection) {
     if (item == null) {
       return new ReadItem(null, 0);
     }
@@ -23,6 +25,11 @@ public record ReadItem(Bytes json, long size) {
             ? item.json()
             : CanonicalJson.encode(projection.apply(item.attributes()));
     return new ReadItem(json, item.size());
+  }
+
+  /** Returns the JSON of an item that {@link #exists}. */
+  public Bytes requireJson() {
+    return Objects.requireNonNull(json, "json");
   }
 
   public boolean exists() {

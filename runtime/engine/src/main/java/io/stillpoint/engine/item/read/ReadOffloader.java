@@ -29,7 +29,7 @@ public record ReadOffloader(Executor workers) {
   /** Calls {@link MemoryBudget.Reservation#reserveInitial} without blocking. */
   CompletionStage<Void> reservePage(MemoryBudget.Reservation memory, Deadline deadline) {
     return memory.tryReserveInitial(PageBounds.MAX_PAGE_BYTES)
-        ? Stages.completed(null)
+        ? CompletableFuture.completedFuture(null)
         : CompletableFuture.runAsync(
             () -> memory.reserveInitial(PageBounds.MAX_PAGE_BYTES, deadline), workers);
   }

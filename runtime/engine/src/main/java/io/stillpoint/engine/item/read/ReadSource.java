@@ -16,14 +16,16 @@ import io.stillpoint.protocol.model.StoredItem;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table or index that a query or scan reads.
  *
  * @param index null for the table itself
  */
-record ReadSource(TableHandle table, IndexDefinition index) {
+record ReadSource(TableHandle table, @Nullable IndexDefinition index) {
 
   /**
    * Resolves an index name.
@@ -32,7 +34,7 @@ record ReadSource(TableHandle table, IndexDefinition index) {
    * @throws ServiceException VALIDATION if the index does not exist, is backfilling, or does not
    *     support consistent reads
    */
-  static ReadSource of(TableHandle table, String indexName, boolean consistent) {
+  static ReadSource of(TableHandle table, @Nullable String indexName, boolean consistent) {
     if (indexName == null) {
       return new ReadSource(table, null);
     }
@@ -56,7 +58,7 @@ record ReadSource(TableHandle table, IndexDefinition index) {
     return index.backfilling() || index.status() == IndexStatus.CREATING;
   }
 
-  private static IndexDefinition find(TableHandle table, String name) {
+  private static @Nullable IndexDefinition find(TableHandle table, String name) {
     return table.definition().index(name).filter(IndexDefinition::isMaintained).orElse(null);
   }
 
@@ -115,5 +117,10 @@ record ReadSource(TableHandle table, IndexDefinition index) {
   /** Returns the attributes of {@link #key}, partition key first. */
   List<KeyAttribute> keyAttributes() {
     return key().attributes();
+  }
+
+  /** Returns the index of a source that is known to be one. */
+  IndexDefinition requireIndex() {
+    return Objects.requireNonNull(index, "index");
   }
 }

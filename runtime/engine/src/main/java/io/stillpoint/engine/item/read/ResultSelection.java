@@ -6,6 +6,7 @@ import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.expression.Projection;
 import io.stillpoint.protocol.model.Select;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes which items and attributes a query or scan returns.
@@ -17,7 +18,10 @@ import java.util.List;
  *     requested attributes
  */
 record ResultSelection(
-    Condition filter, Projection projection, boolean countOnly, boolean fetchesItems) {
+    @Nullable Condition filter,
+    @Nullable Projection projection,
+    boolean countOnly,
+    boolean fetchesItems) {
 
   /**
    * Validates a selection against its source (API Reference, Query, Select).
@@ -28,7 +32,10 @@ record ResultSelection(
    *     descends into a key
    */
   static ResultSelection of(
-      ReadSource source, Select select, Condition filter, Projection projection) {
+      ReadSource source,
+      @Nullable Select select,
+      @Nullable Condition filter,
+      @Nullable Projection projection) {
     if (projection != null) {
       IndexKeys.requireScalarKeys(source.table().definition(), projection.attributes());
     }
@@ -40,7 +47,7 @@ record ResultSelection(
       throw ServiceException.invalidParameter(
           "Select type ALL_ATTRIBUTES is not supported"
               + " for global secondary index "
-              + source.index().name()
+              + source.requireIndex().name()
               + " because its projection type is not ALL");
     }
     boolean fetches = needsWholeItem;
@@ -48,7 +55,10 @@ record ResultSelection(
       List<String> missing = source.unprojected(projection.attributes().all());
       if (!missing.isEmpty() && source.isGlobal()) {
         throw ServiceException.invalidParameter(
-            "Global secondary index " + source.index().name() + " does not project " + missing);
+            "Global secondary index "
+                + source.requireIndex().name()
+                + " does not project "
+                + missing);
       }
       fetches |= !missing.isEmpty();
     }

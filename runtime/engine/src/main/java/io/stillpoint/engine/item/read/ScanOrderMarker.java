@@ -5,6 +5,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a paginated Scan that spans a cutover between instances with different scan orders,
@@ -26,7 +27,7 @@ record ScanOrderMarker(long since, long now) {
    *
    * @throws ServiceException VALIDATION if the key is a position in an earlier scan order
    */
-  Map<String, AttributeValue> strip(Map<String, AttributeValue> startKey) {
+  @Nullable Map<String, AttributeValue> strip(@Nullable Map<String, AttributeValue> startKey) {
     if (startKey == null || since == 0) {
       return startKey;
     }

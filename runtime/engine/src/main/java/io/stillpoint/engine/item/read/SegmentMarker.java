@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.format.item.AttributeValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a page of a sparse Scan segment end on an entry of another segment. Such a {@code
@@ -18,7 +19,7 @@ final class SegmentMarker {
 
   /** Adds the marker if the position is outside the segment, which may be null. */
   static Map<String, AttributeValue> mark(
-      Map<String, AttributeValue> lastKey, EntryKey position, KeyRange.Segment segment) {
+      Map<String, AttributeValue> lastKey, EntryKey position, KeyRange.@Nullable Segment segment) {
     if (segment == null || segment.contains(position)) {
       return lastKey;
     }
@@ -28,7 +29,8 @@ final class SegmentMarker {
   }
 
   /** Returns whether a start key has the marker of a segment. Either may be null. */
-  static boolean isMarked(Map<String, AttributeValue> startKey, KeyRange.Segment segment) {
+  static boolean isMarked(
+      @Nullable Map<String, AttributeValue> startKey, KeyRange.@Nullable Segment segment) {
     return startKey != null && segment != null && value(segment).equals(startKey.get(ATTRIBUTE));
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,6 +23,6 @@ final class ActionsFailedException extends RuntimeException {
   }
 
   ServiceException first() {
-    return errors.get(errors.firstKey());
+    return requireNonNull(errors.get(errors.firstKey()));
   }
 }

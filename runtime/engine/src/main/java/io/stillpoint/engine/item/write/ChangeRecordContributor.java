@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a record of each write that changes an item to the outbox of its table's change log. A swap
@@ -110,11 +111,11 @@ final class ChangeRecordContributor implements WriteContributor {
     return write.oldImage() == null ? ChangeRecord.Event.INSERT : ChangeRecord.Event.MODIFY;
   }
 
-  private static Bytes json(StoredItem image) {
+  private static Bytes json(@Nullable StoredItem image) {
     return image == null ? Bytes.EMPTY : image.json();
   }
 
-  private static int size(StoredItem image) {
+  private static int size(@Nullable StoredItem image) {
     return image == null ? 0 : Math.toIntExact(image.size());
   }
 }

@@ -5,12 +5,13 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a transaction depend on a condition on an item, without changing the item. */
 public record CheckAction(Map<String, AttributeValue> key, Precondition precondition)
     implements ItemAction {
   @Override
-  public Effect evaluate(TableDefinition table, StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
     return new Effect(Change.Kind.CHECK, current, null);
   }
 }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -41,7 +42,7 @@ public final class Commits {
       Thread.currentThread().interrupt();
       return new CommitOutcome.Unknown("Interrupted while waiting for the commit");
     } catch (ExecutionException e) {
-      throw failure(e.getCause());
+      throw failure(Throwables.cause(e));
     }
   }
 

@@ -5,12 +5,13 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes an item. Deleting an item that does not exist succeeds. */
 public record DeleteAction(Map<String, AttributeValue> key, Precondition precondition)
     implements ItemAction {
   @Override
-  public Effect evaluate(TableDefinition table, StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
     // Commit even if the item is absent: an earlier delete may be visible but not yet durable.
     return new Effect(Change.Kind.DELETE, null, null);
   }

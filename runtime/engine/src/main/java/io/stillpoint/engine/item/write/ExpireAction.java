@@ -7,6 +7,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes an item if it has expired under the table's TTL setting, and otherwise leaves it as it
@@ -22,7 +23,7 @@ public record ExpireAction(Map<String, AttributeValue> key, long now) implements
   }
 
   @Override
-  public Effect evaluate(TableDefinition table, StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
     boolean expired =
         table
             .setting(TimeToLive.SETTING)

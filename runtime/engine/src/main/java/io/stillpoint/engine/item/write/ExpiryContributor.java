@@ -68,7 +68,7 @@ final class ExpiryContributor implements WriteContributor {
   public void derive(TableDefinition table, Entry item, ObjIntConsumer<Entry> out) {
     TimeToLive ttl = table.setting(TimeToLive.SETTING).orElse(null);
     Entry entry = ttl == null ? null : ExpiryIndex.entry(ttl, item);
-    if (entry != null) {
+    if (ttl != null && entry != null) {
       out.accept(entry, ttl.space());
     }
   }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.storage.Change;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents a transaction with an idempotency token from being applied twice. The transaction's
@@ -42,9 +45,9 @@ final class IdempotencyGuard {
   private final Map<TableId, Expectation> expectations = new LinkedHashMap<>();
 
   /** The location of the token that proved an earlier application; null until one is found. */
-  private ReadKey foundAt;
+  private @Nullable ReadKey foundAt;
 
-  private Entry found;
+  private @Nullable Entry found;
 
   /** Creates a guard for a transaction that modifies {@code tables}. */
   IdempotencyGuard(
@@ -86,7 +89,8 @@ final class IdempotencyGuard {
    *     confirmed
    */
   CompletionStage<Void> requireDurable(StorageEngine storage, Deadline deadline) {
-    return CommitProof.isDurable(storage, revisions(), foundAt, found, deadline)
+    return CommitProof.isDurable(
+            storage, revisions(), requireNonNull(foundAt), requireNonNull(found), deadline)
         .thenAccept(
             durable -> {
               if (!durable) {
@@ -99,7 +103,7 @@ final class IdempotencyGuard {
   /** Adds a conditional put of the token to each modified table. */
   void addTo(WritePlan plan) {
     for (TableHandle table : tables) {
-      Expectation expected = expectations.get(table.id());
+      Expectation expected = requireNonNull(expectations.get(table.id()));
       plan.add(Change.put(table.id(), Spaces.TOKENS, key, expected, entry.encode()), table, key);
     }
   }
@@ -108,7 +112,7 @@ final class IdempotencyGuard {
    * Evaluates a table's stored token, which may be null. Throws if the token is still valid;
    * otherwise the next attempt expects to replace it.
    */
-  void observe(TableId table, Entry current) {
+  void observe(TableId table, @Nullable Entry current) {
     if (current != null) {
       TokenEntry stored = TokenEntry.decode(current);
       if (!stored.isExpired(entry.time())) {

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
@@ -57,6 +59,8 @@ final class IndexContributor implements WriteContributor {
         null,
         StoredItem.of(item),
         item.writeId(),
-        put -> out.accept(new Entry(put.key(), item.writeId(), put.value()), put.space()));
+        put ->
+            out.accept(
+                new Entry(put.key(), item.writeId(), requireNonNull(put.value())), put.space()));
   }
 }

@@ -6,6 +6,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A write to one item, with its expressions already bound. Actions do not depend on the API call
@@ -45,7 +46,7 @@ public sealed interface ItemAction
    * @param current the stored item; null if it does not exist or, for a blind write, was not read
    * @throws ServiceException VALIDATION if the resulting item would be invalid
    */
-  Effect evaluate(TableDefinition table, StoredItem current);
+  Effect evaluate(TableDefinition table, @Nullable StoredItem current);
 
   /** Returns whether the action is blind: its effect does not depend on the stored item. */
   default boolean isBlind() {

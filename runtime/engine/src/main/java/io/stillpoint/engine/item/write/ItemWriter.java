@@ -16,7 +16,9 @@ import io.stillpoint.protocol.validation.KeyValidation;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes single-item writes and non-transactional batches. Thread-safe and never blocks. Stages
@@ -92,7 +94,7 @@ public final class ItemWriter {
     private final String account;
     private final boolean wantsOld;
     private final Deadline deadline;
-    private RuntimeException lastRetryable;
+    private @Nullable RuntimeException lastRetryable;
 
     BatchWrite(String account, boolean wantsOld, Deadline deadline) {
       this.account = account;
@@ -128,7 +130,7 @@ public final class ItemWriter {
                 || (failure instanceof ServiceException error && error.isRetryable())) {
               result.unprocessed().addAll(actions);
               lastRetryable = failure;
-              return Stages.completed(null);
+              return CompletableFuture.completedFuture(null);
             }
             throw failure;
           });

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.storage.ReadKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,7 +67,7 @@ final class KeyQueues {
   synchronized List<CombinedWrite> remove(CombinedWrite combined) {
     List<CombinedWrite> ready = new ArrayList<>();
     for (ReadKey key : combined.first().keys) {
-      Deque<PendingWrite> queue = queues.get(key);
+      Deque<PendingWrite> queue = requireNonNull(queues.get(key));
       combined.members().forEach(queue::remove);
       if (queue.isEmpty()) {
         queues.remove(key);
@@ -94,7 +96,8 @@ final class KeyQueues {
   private void collectReady(Deque<PendingWrite> queue, List<CombinedWrite> ready) {
     for (PendingWrite write : queue) {
       if (waiting.contains(write)
-          && write.keys.stream().allMatch(key -> isAtFront(queues.get(key), write))) {
+          && write.keys.stream()
+              .allMatch(key -> isAtFront(requireNonNull(queues.get(key)), write))) {
         waiting.remove(write);
         CombinedWrite combined = new CombinedWrite(write);
         extend(combined);
@@ -109,7 +112,7 @@ final class KeyQueues {
   /** Adds to a combined write the waiting writes directly behind it that it combines with. */
   private void extend(CombinedWrite combined) {
     PendingWrite first = combined.first();
-    Deque<PendingWrite> queue = queues.get(first.keys.get(0));
+    Deque<PendingWrite> queue = requireNonNull(queues.get(first.keys.get(0)));
     if (queue.size() == combined.members().size()) {
       return;
     }

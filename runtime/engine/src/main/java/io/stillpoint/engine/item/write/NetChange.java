@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.protocol.model.StoredItem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The overall effect of a batch's writes on one item.
@@ -16,12 +17,12 @@ import io.stillpoint.protocol.model.StoredItem;
 record NetChange(
     TableHandle table,
     EntryKey key,
-    StoredItem oldImage,
-    StoredItem newImage,
+    @Nullable StoredItem oldImage,
+    @Nullable StoredItem newImage,
     Change.Kind kind,
     boolean removed) {
   /** Returns the state before any write. */
-  static NetChange none(TableHandle table, EntryKey key, StoredItem stored) {
+  static NetChange none(TableHandle table, EntryKey key, @Nullable StoredItem stored) {
     return new NetChange(table, key, stored, stored, Change.Kind.CHECK, false);
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commits a {@link CombinedWrite} with optimistic concurrency control: reads the items, plans a
@@ -170,7 +173,7 @@ final class OptimisticCommit {
    *
    * @return null if the backend has no locks or did not grant them in time
    */
-  private KeyLock tryLock(Batch batch) {
+  private @Nullable KeyLock tryLock(Batch batch) {
     List<ReadKey> keys = batch.changes().stream().map(WritePlan::address).toList();
     long nanos = Math.min(MAX_LOCK_NANOS, combined.deadline().remainingNanos());
     try {
@@ -238,7 +241,7 @@ final class OptimisticCommit {
                 deletionNotes.put(WritePlan.address(change), current.entry());
               } else {
                 // Tokens are the only other derived changes that carry an expectation.
-                plan.token().observe(change.table(), current.entry());
+                requireNonNull(plan.token()).observe(change.table(), current.entry());
               }
             });
     return changed;

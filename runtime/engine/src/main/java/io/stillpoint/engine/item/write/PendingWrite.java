@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request's atomic writes to distinct items, from their arrival until their result is known.
@@ -19,7 +20,7 @@ final class PendingWrite {
   final List<ReadKey> keys;
 
   /** The transaction's idempotency token, or null. */
-  final IdempotencyGuard token;
+  final @Nullable IdempotencyGuard token;
 
   final Deadline deadline;
 
@@ -31,7 +32,10 @@ final class PendingWrite {
   final CompletableFuture<List<WriteResult>> result = new CompletableFuture<>();
 
   PendingWrite(
-      StorageEngine storage, List<ItemWrite> writes, IdempotencyGuard token, Deadline deadline) {
+      StorageEngine storage,
+      List<ItemWrite> writes,
+      @Nullable IdempotencyGuard token,
+      Deadline deadline) {
     this.storage = storage;
     this.writes = writes;
     this.token = token;

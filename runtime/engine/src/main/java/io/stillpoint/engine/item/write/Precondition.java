@@ -8,6 +8,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.expression.Condition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The condition that a stored item must meet for a write to be applied.
@@ -16,14 +17,15 @@ import java.util.Map;
  * @param returnsItem whether the error for a failed condition includes the stored item
  * @param requiresAbsent whether an existing item is a duplicate, as for an INSERT statement
  */
-public record Precondition(Condition condition, boolean returnsItem, boolean requiresAbsent) {
+public record Precondition(
+    @Nullable Condition condition, boolean returnsItem, boolean requiresAbsent) {
   /** The precondition of an unconditional write. */
   public static final Precondition NONE = new Precondition(null, false);
 
   /** The precondition of an INSERT statement. */
   public static final Precondition ABSENT = new Precondition(null, false, true);
 
-  public Precondition(Condition condition, boolean returnsItem) {
+  public Precondition(@Nullable Condition condition, boolean returnsItem) {
     this(condition, returnsItem, false);
   }
 
@@ -42,7 +44,7 @@ public record Precondition(Condition condition, boolean returnsItem, boolean req
    *
    * @throws ConditionFailedException if the condition is false
    */
-  void require(StoredItem current) {
+  void require(@Nullable StoredItem current) {
     if (requiresAbsent && current != null) {
       throw new ServiceException(ErrorType.DUPLICATE_ITEM, "Duplicate primary key exists in table");
     }

@@ -9,6 +9,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Creates or replaces an item. */
 public record PutAction(StoredItem item, Precondition precondition) implements ItemAction {
@@ -32,7 +33,7 @@ public record PutAction(StoredItem item, Precondition precondition) implements I
   }
 
   @Override
-  public Effect evaluate(TableDefinition table, StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
     return new Effect(Change.Kind.PUT, item, null);
   }
 

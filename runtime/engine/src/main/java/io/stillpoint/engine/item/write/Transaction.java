@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Item actions that are applied atomically.
@@ -13,7 +14,8 @@ import java.util.List;
  *     a token
  * @param wantsOld whether to return old images even for blind actions
  */
-public record Transaction(List<Step> steps, String token, Bytes digest, boolean wantsOld) {
+public record Transaction(
+    List<Step> steps, @Nullable String token, @Nullable Bytes digest, boolean wantsOld) {
   /** Maximum total size of the items, keys and update values sent (Developer Guide, "Quotas"). */
   private static final long MAX_PAYLOAD_BYTES = 4L * 1024 * 1024;
 

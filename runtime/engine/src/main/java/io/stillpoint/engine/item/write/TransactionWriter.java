@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Executes write transactions, each as one batch on one instance. Thread-safe. */
 public final class TransactionWriter {
@@ -83,7 +86,10 @@ public final class TransactionWriter {
               failure -> {
                 if (failure instanceof IdempotencyGuard.AlreadyAppliedException) {
                   return replay(
-                      transaction.wantsOld() ? writes : List.of(), token, storage, deadline);
+                      transaction.wantsOld() ? writes : List.of(),
+                      requireNonNull(token),
+                      storage,
+                      deadline);
                 }
                 throw translate(failure, writes.size());
               });
@@ -98,20 +104,20 @@ public final class TransactionWriter {
         return CompletableFuture.runAsync(() -> affinity.recordWrite(ids), access.workers());
       }
     }
-    return Stages.completed(null);
+    return CompletableFuture.completedFuture(null);
   }
 
   /**
    * Returns the guard for the transaction's token, or null if it has no token or modifies nothing.
    */
-  private IdempotencyGuard guard(
+  private @Nullable IdempotencyGuard guard(
       String account, Transaction transaction, Map<String, TableHandle> tables) {
     if (transaction.token() == null) {
       return null;
     }
     Map<TableId, TableHandle> modified = new LinkedHashMap<>();
     for (Transaction.Step step : transaction.steps()) {
-      TableHandle table = tables.get(step.table().name());
+      TableHandle table = requireNonNull(tables.get(step.table().name()));
       if (step.isWrite() && modified.put(table.id(), table) == null) {
         sweeper.track(account, table.definition().name());
       }
@@ -122,7 +128,7 @@ public final class TransactionWriter {
         : new IdempotencyGuard(
             account,
             transaction.token(),
-            transaction.digest(),
+            requireNonNull(transaction.digest()),
             List.copyOf(modified.values()),
             now);
   }
@@ -131,7 +137,7 @@ public final class TransactionWriter {
       Transaction transaction, Map<String, TableHandle> tables) {
     List<ItemWrite> writes = new ArrayList<>();
     for (Transaction.Step step : transaction.steps()) {
-      TableHandle table = tables.get(step.table().name());
+      TableHandle table = requireNonNull(tables.get(step.table().name()));
       try {
         writes.add(
             ItemWrite.validated(
@@ -150,7 +156,10 @@ public final class TransactionWriter {
    * returns it.
    */
   private CompletionStage<Transaction.Result> commit(
-      List<ItemWrite> writes, IdempotencyGuard token, StorageEngine storage, Deadline deadline) {
+      List<ItemWrite> writes,
+      @Nullable IdempotencyGuard token,
+      StorageEngine storage,
+      Deadline deadline) {
     return Stages.recover(
         committer
             .write(storage, writes, token, deadline)
@@ -203,7 +212,7 @@ public final class TransactionWriter {
   private static List<WriteResult> unchanged(List<ItemWrite> writes, Iterator<Entry> entries) {
     List<WriteResult> results = new ArrayList<>();
     for (ItemWrite write : writes) {
-      StoredItem item = StoredItem.of(entries.next());
+      StoredItem item = StoredItem.ofNullable(entries.next());
       Effect unchanged = new Effect(Change.Kind.CHECK, item, null);
       results.add(new WriteResult(write.table(), write.key(), item, unchanged));
     }

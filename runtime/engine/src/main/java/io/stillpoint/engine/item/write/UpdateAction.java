@@ -1,5 +1,7 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.catalog.index.IndexKeys;
@@ -14,6 +16,7 @@ import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.Collection;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies an update expression to an item, creating the item if necessary.
@@ -21,7 +24,7 @@ import java.util.Map;
  * @param program the bound update expression; null only creates a missing item from its key
  */
 public record UpdateAction(
-    Map<String, AttributeValue> key, UpdateProgram program, Precondition precondition)
+    Map<String, AttributeValue> key, @Nullable UpdateProgram program, Precondition precondition)
     implements ItemAction {
   /** DynamoDB's message for an update that makes an item too large. */
   public static final String TOO_LARGE =
@@ -48,7 +51,7 @@ public record UpdateAction(
 
   private void requireKeyUnchanged(TableDefinition table) {
     for (KeyAttribute attribute : table.key().attributes()) {
-      if (program.touchedTopLevel().contains(attribute.name())) {
+      if (requireNonNull(program).touchedTopLevel().contains(attribute.name())) {
         throw ServiceException.invalidParameter(
             "Cannot update attribute " + attribute.name() + ". This attribute is part of the key");
       }
@@ -56,7 +59,7 @@ public record UpdateAction(
   }
 
   @Override
-  public Effect evaluate(TableDefinition table, StoredItem current) {
+  public Effect evaluate(TableDefinition table, @Nullable StoredItem current) {
     if (program == null) {
       StoredItem item = current == null ? StoredItem.of(key) : current;
       return new Effect(
@@ -80,7 +83,7 @@ public record UpdateAction(
    * key, and then stays out of that index.
    */
   private void checkIndexKeys(TableDefinition table, Map<String, AttributeValue> item) {
-    IndexKeys.checkUpdated(table, item, program.touchedTopLevel());
+    IndexKeys.checkUpdated(table, item, requireNonNull(program).touchedTopLevel());
   }
 
   private static void checkDepth(Collection<AttributeValue> values, int depth) {

@@ -11,6 +11,7 @@ import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules item writes. A write to idle keys starts at once on the calling thread. Other writes
@@ -44,7 +45,10 @@ public final class WriteCommitter {
    * @throws StaleRevisionException if a table's writes are paused
    */
   CompletionStage<List<WriteResult>> write(
-      StorageEngine storage, List<ItemWrite> writes, IdempotencyGuard token, Deadline deadline) {
+      StorageEngine storage,
+      List<ItemWrite> writes,
+      @Nullable IdempotencyGuard token,
+      Deadline deadline) {
     requireNotPaused(writes);
     PendingWrite write = new PendingWrite(storage, writes, token, deadline);
     if (queues.add(write)) {

@@ -22,8 +22,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the batch for one write attempt. The batch starts with one change per item, in request
@@ -57,7 +59,7 @@ final class WritePlan {
   private final List<WriteResult> results = new ArrayList<>();
 
   private final SortedMap<Integer, ServiceException> errors = new TreeMap<>();
-  private final IdempotencyGuard token;
+  private final @Nullable IdempotencyGuard token;
   private final long maxBytes;
   private long batchBytes;
   private long itemBytes;
@@ -66,7 +68,7 @@ final class WritePlan {
       List<ItemWrite> writes,
       List<Entry> stored,
       Map<ReadKey, Entry> deletionNotes,
-      IdempotencyGuard token,
+      @Nullable IdempotencyGuard token,
       long maxBytes) {
     this.deletionNotes = deletionNotes;
     this.combined = writes.size() > stored.size();
@@ -121,7 +123,7 @@ final class WritePlan {
       List<ItemWrite> writes,
       List<Entry> stored,
       Map<ReadKey, Entry> deletionNotes,
-      IdempotencyGuard token,
+      @Nullable IdempotencyGuard token,
       long maxBytes) {
     WritePlan plan = new WritePlan(writes, stored, deletionNotes, token, maxBytes);
     for (int i = 0; i < stored.size(); i++) {
@@ -148,7 +150,7 @@ final class WritePlan {
     ItemWrite first = writes.get(0);
     TableHandle table = first.table();
     EntryKey key = first.key();
-    NetChange net = NetChange.none(table, key, StoredItem.of(stored));
+    NetChange net = NetChange.none(table, key, StoredItem.ofNullable(stored));
     int earlierSteps = steps.size();
     for (ItemWrite write : writes) {
       WriteResult result = null;
@@ -162,7 +164,10 @@ final class WritePlan {
       results.add(result);
     }
     if (steps.size() > earlierSteps) {
-      Bytes value = net.kind() == Change.Kind.PUT ? net.newImage().entryValue(key) : null;
+      Bytes value =
+          net.kind() == Change.Kind.PUT
+              ? Objects.requireNonNull(net.newImage()).entryValue(key)
+              : null;
       Expectation expected = first.isBlind() ? Expectation.any() : Expectation.unchanged(stored);
       boolean wantOld = first.isBlind() && first.wantsOld();
       add(
@@ -173,11 +178,11 @@ final class WritePlan {
     }
   }
 
-  private WriteResult evaluate(ItemWrite write, StoredItem old) {
+  private WriteResult evaluate(ItemWrite write, @Nullable StoredItem old) {
     write.action().precondition().require(old);
     Effect effect = write.action().evaluate(write.table().definition(), old);
     if (effect.kind() == Change.Kind.PUT) {
-      itemBytes += effect.newImage().size();
+      itemBytes += Objects.requireNonNull(effect.newImage()).size();
       if (combined && itemBytes > MAX_COMBINED_BYTES) {
         throw new LimitExceededException("The item is too large to combine this many writes.");
       } else if (itemBytes > MAX_ITEM_BYTES) {
@@ -233,7 +238,7 @@ final class WritePlan {
   }
 
   /** Returns the transaction's idempotency token, or null. */
-  IdempotencyGuard token() {
+  @Nullable IdempotencyGuard token() {
     return token;
   }
 
@@ -276,7 +281,7 @@ final class WritePlan {
   /** Adds the old images that the backend returned for blind writes to their results. */
   void addOldImages(CommitOutcome.Applied applied) {
     for (int i = 0; i < items.size(); i++) {
-      StoredItem old = StoredItem.of(applied.old().get(i));
+      StoredItem old = StoredItem.ofNullable(applied.old().get(i));
       if (old != null) {
         WriteResult result = results.get(i);
         results.set(i, new WriteResult(result.table(), result.key(), old, result.effect()));

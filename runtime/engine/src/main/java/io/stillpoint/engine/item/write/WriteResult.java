@@ -1,11 +1,14 @@
 package io.stillpoint.engine.item.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.model.ReturnValues;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a write to one item.
@@ -14,24 +17,25 @@ import java.util.Map;
  * @param oldImage the item before the write; null if it did not exist, or if the write was blind
  *     and the caller did not request it
  */
-public record WriteResult(TableHandle table, EntryKey key, StoredItem oldImage, Effect effect) {
+public record WriteResult(
+    TableHandle table, EntryKey key, @Nullable StoredItem oldImage, Effect effect) {
   /** Returns the item after the write, or null if it does not exist. */
-  public StoredItem newImage() {
+  public @Nullable StoredItem newImage() {
     return effect.newImage();
   }
 
   /** Returns the attributes that the client asked for, or null if there are none. */
-  public StoredItem returned(ReturnValues requested) {
+  public @Nullable StoredItem returned(ReturnValues requested) {
     return switch (requested) {
       case NONE -> null;
       case ALL_OLD -> oldImage;
       case ALL_NEW -> newImage();
-      case UPDATED_OLD -> nullIfEmpty(effect.update().updatedOld());
-      case UPDATED_NEW -> nullIfEmpty(effect.update().updatedNew());
+      case UPDATED_OLD -> nullIfEmpty(requireNonNull(effect.update()).updatedOld());
+      case UPDATED_NEW -> nullIfEmpty(requireNonNull(effect.update()).updatedNew());
     };
   }
 
-  private static StoredItem nullIfEmpty(Map<String, AttributeValue> attributes) {
+  private static @Nullable StoredItem nullIfEmpty(Map<String, AttributeValue> attributes) {
     return attributes.isEmpty() ? null : StoredItem.of(attributes);
   }
 }

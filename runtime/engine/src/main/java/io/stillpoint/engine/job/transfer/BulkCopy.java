@@ -1,5 +1,7 @@
 package io.stillpoint.engine.job.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -8,6 +10,7 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.WriteContributors;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a table in the source's scan order, one slice per call.
@@ -34,7 +38,7 @@ public final class BulkCopy {
   /** The pages of the current slice, in scan order. */
   private final List<SpacePage> pages = new ArrayList<>();
 
-  private Slice read;
+  private @Nullable Slice read;
 
   private volatile boolean failed;
 
@@ -117,8 +121,12 @@ public final class BulkCopy {
   }
 
   /** Reads the next page, or returns null at the end of the slice. */
-  private synchronized SpacePage next(TableData source, BatchSizer loads, Deadline until) {
-    if (failed || read.complete() || read.items() >= SLICE_ITEMS || until.hasPassed()) {
+  private synchronized @Nullable SpacePage next(
+      TableData source, BatchSizer loads, Deadline until) {
+    if (failed
+        || requireNonNull(read).complete()
+        || read.items() >= SLICE_ITEMS
+        || until.hasPassed()) {
       return null;
     }
     List<Integer> spaces = WriteContributors.copiedSpaces(source.copy().definition());
@@ -166,7 +174,7 @@ public final class BulkCopy {
       Thread.currentThread().interrupt();
       throw new TransientException("The server is stopping", e);
     } catch (ExecutionException e) {
-      throw Commits.failure(e.getCause());
+      throw Commits.failure(Throwables.cause(e));
     }
   }
 }

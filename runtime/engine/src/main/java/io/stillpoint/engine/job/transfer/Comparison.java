@@ -1,5 +1,7 @@
 package io.stillpoint.engine.job.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
@@ -74,7 +76,7 @@ public final class Comparison {
     Page right = target.page(space, at.from(), limit);
     // Compare only the range that both pages cover.
     Cursor next =
-        left.more() && isBefore(at.after(left).from(), at.after(right))
+        left.more() && isBefore(requireNonNull(at.after(left).from()), at.after(right))
             ? at.after(left)
             : at.after(right);
     Map<EntryKey, Entry> differing = new HashMap<>();

@@ -2,6 +2,7 @@ package io.stillpoint.engine.job.transfer;
 
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in a sequence of scans, from which a copy or a comparison can resume.
@@ -9,7 +10,7 @@ import io.stillpoint.api.storage.Page;
  * @param scan the number of completed scans
  * @param from the inclusive start key in the current scan, or null for its beginning
  */
-public record Cursor(int scan, EntryKey from) {
+public record Cursor(int scan, @Nullable EntryKey from) {
   public static final Cursor START = new Cursor(0, null);
 
   /** Returns the position that follows a page read at this position. */

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the entries of one copy of a table, bypassing the write path. Reads are
@@ -90,7 +91,7 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   /**
    * Reads a page in scan order, starting at an inclusive key or, if that is null, at the beginning.
    */
-  public Page page(int space, EntryKey from, int limit) {
+  public Page page(int space, @Nullable EntryKey from, int limit) {
     KeyRange range = new KeyRange.OfSpace(from, null);
     RangeRequest request =
         new RangeRequest(copy.stored().at(), space, range, limit, PAGE_BYTES, Fetch.VALUES, true);
@@ -98,7 +99,7 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   }
 
   /** Like {@link #page}, but reads fewer entries than the limit if the backend needs that. */
-  public Page sizedPage(int space, EntryKey from, int limit) {
+  public Page sizedPage(int space, @Nullable EntryKey from, int limit) {
     BatchSizer pages = batchSizer("read " + space, MAX_PAGE_ENTRIES);
     int entries = Math.min(limit, pages.size());
     return pages.call(entries, () -> page(space, from, entries));

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.Watermark;
@@ -63,9 +64,9 @@ final class BackfillJobHandler implements JobHandler {
     static Payload decode(Bytes encoded) {
       Map<String, AttributeValue> item = CanonicalJson.decodeItem(encoded);
       return new Payload(
-          ((AttributeValue.S) item.get("instance")).value(),
-          TableId.of(((AttributeValue.S) item.get("table")).value()),
-          ((AttributeValue.N) item.get("space")).value().intValueExact());
+          StoredFields.text(item, "instance"),
+          TableId.of(StoredFields.text(item, "table")),
+          Math.toIntExact(StoredFields.number(item, "space")));
     }
   }
 
@@ -87,16 +88,13 @@ final class BackfillJobHandler implements JobHandler {
       Map<String, AttributeValue> item = CanonicalJson.decodeItem(progress);
       // A checkpoint of version 0.1 has no watermark and cannot be validated.
       if (item.get("watermark") instanceof AttributeValue.N number) {
-        from = new EntryKey(bytes(item, "partition"), bytes(item, "sort"));
+        from =
+            new EntryKey(StoredFields.bytes(item, "partition"), StoredFields.bytes(item, "sort"));
         watermark = number.value().longValueExact();
       }
     }
     backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
     backfill.resumeAt(from, watermark);
-  }
-
-  private static Bytes bytes(Map<String, AttributeValue> item, String name) {
-    return ((AttributeValue.B) item.get(name)).value();
   }
 
   private Step checkpoint() {

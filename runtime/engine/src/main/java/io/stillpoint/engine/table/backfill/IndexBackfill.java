@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the entries of a new secondary or expiry index for the items that existed before the index
@@ -68,9 +69,9 @@ final class IndexBackfill {
   private final TableId table;
   private final int space;
   private final int pageEntries;
-  private EntryKey nextKey;
+  private @Nullable EntryKey nextKey;
   private long watermark;
-  private volatile Names names;
+  private volatile @Nullable Names names;
   private final AtomicLong scanned = new AtomicLong();
 
   /** The table name and index name, for display. */
@@ -102,7 +103,7 @@ final class IndexBackfill {
   }
 
   /** Continues from saved values of {@link #nextKey()} and {@link #watermark()}. */
-  void resumeAt(EntryKey key, long reached) {
+  void resumeAt(@Nullable EntryKey key, long reached) {
     nextKey = key;
     watermark = reached;
   }
@@ -125,12 +126,12 @@ final class IndexBackfill {
   }
 
   /** Returns the item key at which the scan resumes, or null at the start. */
-  EntryKey nextKey() {
+  @Nullable EntryKey nextKey() {
     return nextKey;
   }
 
   /** Returns the table and index names, or null before the first step. Thread-safe. */
-  Names names() {
+  @Nullable Names names() {
     return names;
   }
 
@@ -279,7 +280,8 @@ final class IndexBackfill {
     return Deadline.after(TIMEOUT);
   }
 
-  private static Entry indexEntry(TableDefinition table, IndexDefinition index, Entry item) {
+  private static @Nullable Entry indexEntry(
+      TableDefinition table, IndexDefinition index, Entry item) {
     StoredItem image = StoredItem.of(item);
     EntryKey key = IndexEntries.key(index, item.key(), image.attributes());
     return key == null
@@ -293,7 +295,7 @@ final class IndexBackfill {
   private record Target(
       StorageEngine storage, StoredTable stored, int space, UnaryOperator<Entry> derive) {
     /** Returns the change that writes an item's index entry, or null if the item is not indexed. */
-    Change entryOf(Entry item) {
+    @Nullable Change entryOf(Entry item) {
       Entry entry = derive.apply(item);
       return entry == null
           ? null

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -81,7 +82,7 @@ public final class ControlPlane implements AutoCloseable {
    * Cancels the next delayed pass, or is null. This field and the next are guarded by {@link
    * #passes}.
    */
-  private Runnable cancelPass;
+  private @Nullable Runnable cancelPass;
 
   private Instant scheduledAt = Instant.EPOCH;
 

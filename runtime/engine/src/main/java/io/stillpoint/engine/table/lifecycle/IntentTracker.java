@@ -8,6 +8,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.List;
@@ -189,7 +190,7 @@ final class IntentTracker {
     } catch (StorageException | ServiceException e) {
       deferToPoller();
       throw TableErrors.outcomeUnknown(
-          intent.operation(), intent.definition().name(), e.getMessage());
+          intent.operation(), intent.definition().name(), Throwables.message(e));
     }
   }
 

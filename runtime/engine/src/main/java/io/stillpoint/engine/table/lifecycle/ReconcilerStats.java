@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the control plane's reconciliation passes and their triggers. Thread-safe. */
 public final class ReconcilerStats {
   private final Map<String, Long> wakes = new TreeMap<>();
   private long passes;
   private boolean working;
-  private Instant lastStart;
+  private @Nullable Instant lastStart;
   private Duration lastDuration = Duration.ZERO;
 
   /**

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.lifecycle;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
@@ -155,7 +156,8 @@ final class TableAlteration {
    */
   private TableDefinition planAgain(TableIntent intent, TableInfo table) {
     TableIntent.Update update = intent.update();
-    if (table.revision() == update.revision() || table.definition().equals(intent.definition())) {
+    if (table.revision() == requireNonNull(update).revision()
+        || table.definition().equals(intent.definition())) {
       return intent.definition();
     }
     try {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the deletion steps of {@link TableLifecycle}. Thread-safe. */
 final class TableDeletion {
@@ -144,7 +145,7 @@ final class TableDeletion {
    * @param deadline applies to the table's instance
    * @return the time of the next attempt, or null if the deletion has ended
    */
-  Instant resume(TableIntent intent, Deadline deadline) {
+  @Nullable Instant resume(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
     boolean validated = intent.equals(deletions.get(qualifiedName(definition)));
     if (!validated && mustKeepTable(intent, deadline)) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, updates and deletes tables in a way that survives a crash at any point (RT-11).
@@ -203,7 +204,7 @@ public final class TableLifecycle {
   }
 
   /** Returns the time of the next attempt, or null if the intent is complete or already claimed. */
-  private Instant claimAndResume(TableIntent intent, Attempt attempt) {
+  private @Nullable Instant claimAndResume(TableIntent intent, Attempt attempt) {
     if (deletion.isWaitingUntilDue(intent)) {
       return intent.due();
     }
@@ -224,7 +225,7 @@ public final class TableLifecycle {
     }
   }
 
-  private Instant resume(TableIntent intent, Deadline deadline) {
+  private @Nullable Instant resume(TableIntent intent, Deadline deadline) {
     switch (intent.kind()) {
       case CREATE -> creation.resume(intent, deadline);
       case UPDATE -> alteration.resume(intent, deadline);

@@ -75,6 +75,9 @@ public final class RestoreMonitor implements AutoCloseable {
         new Inventory(backends, registry)
             .find(found -> found.disagrees() || hasOutdatedRoute(found))) {
       TableRegistration row = table.registration();
+      if (row == null) {
+        continue;
+      }
       boolean newerCopy = table.diagnose() == TableCopies.Diagnosis.NEWER_COPY;
       if (newerCopy) {
         registry.move(row, row.instance(), table.highestCutoverNumber(), defaultDeadline());
@@ -114,7 +117,7 @@ public final class RestoreMonitor implements AutoCloseable {
         && table.unreachable().isEmpty()
         && !registry.isShared()
         && backends.instances().stream()
-            .filter(instance -> instance.name().equals(table.registration().instance()))
+            .filter(instance -> instance.name().equals(table.requireRegistration().instance()))
             .anyMatch(instance -> instance.isServing() && !instance.properties().durable());
   }
 

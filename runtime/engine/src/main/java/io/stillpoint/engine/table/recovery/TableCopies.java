@@ -6,9 +6,11 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.format.table.TableSwap.Role;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a table's registration and copies at one instant, and diagnoses disagreements.
@@ -20,11 +22,11 @@ import java.util.stream.Stream;
  * @param swap the table's open swap, or null
  */
 public record TableCopies(
-    TableRegistration registration,
+    @Nullable TableRegistration registration,
     List<LocatedTable> copies,
     Set<String> reachable,
     Set<String> unreachable,
-    OpenSwap swap) {
+    @Nullable OpenSwap swap) {
   /** The part of a swap record that explains a second copy. */
   public record OpenSwap(Set<String> instances, boolean running) {}
 
@@ -93,11 +95,16 @@ public record TableCopies(
     return !EnumSet.of(Diagnosis.CONSISTENT, Diagnosis.UNKNOWN).contains(diagnose());
   }
 
+  /** Returns the registration of a table that is known to have one. */
+  public TableRegistration requireRegistration() {
+    return Objects.requireNonNull(registration, "registration");
+  }
+
   private String expectedInstance() {
-    return on(registration.instance())
+    return on(requireRegistration().instance())
         .filter(copy -> copy.hasRole(Role.MOVED))
-        .map(copy -> copy.swap().peer())
-        .orElse(registration.instance());
+        .map(copy -> copy.requireSwap().peer())
+        .orElse(requireRegistration().instance());
   }
 
   /** Returns the copies that an operator may delete without affecting a registered table. */

@@ -13,6 +13,7 @@ import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans and replicates the source's dirty keys repeatedly, until a pass finds few. Not thread-safe.
@@ -36,7 +37,7 @@ final class CatchUpPass {
   private final Map<EntryKey, Entry> replicated = new HashMap<>();
 
   /** The key at which the current pass resumes, or null at the start of a pass. */
-  private EntryKey nextKey;
+  private @Nullable EntryKey nextKey;
 
   private long keysInPass;
   private long keysInPreviousPass = Long.MAX_VALUE;
@@ -104,8 +105,8 @@ final class CatchUpPass {
    *
    * @return the key at which to resume, or null if the scan reached the end
    */
-  private EntryKey replicateFrom(
-      SwappedTable table, EntryKey first, int maxBatchSize, Deadline until) {
+  private @Nullable EntryKey replicateFrom(
+      SwappedTable table, @Nullable EntryKey first, int maxBatchSize, Deadline until) {
     EntryKey from = first;
     BatchSizer batches = table.targetData().batchSizer("replicate", KEYS_PER_BATCH);
     while (true) {

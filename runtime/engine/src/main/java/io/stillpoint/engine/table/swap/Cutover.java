@@ -13,6 +13,7 @@ import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Pauses writes, replicates the last dirty keys and makes the target serve the table.
@@ -97,7 +98,7 @@ final class Cutover {
   private Result attempt(SwappedTable table) {
     SwapContext context = table.context;
     int doublings = table.progress.failedCutovers / FAILURES_PER_BUDGET_DOUBLING;
-    TableSwap paused = table.source.swap().paused(doublings);
+    TableSwap paused = table.source().requireSwap().paused(doublings);
     long budget = budgetNanos(table, doublings);
     // Once the longest budget has proved too short, the attempt takes as long as it needs. That
     // holds up no writer, because a writer that has waited for the budget ends the pause itself.
@@ -107,7 +108,7 @@ final class Cutover {
             : budget * COMMIT_PERCENT / 100;
     long start = System.nanoTime();
     table.progress.pauses++;
-    table.source = context.alter(table.source, paused);
+    table.source = context.alter(table.source(), paused);
     Result result = Result.TIMED_OUT;
     try {
       table.onStep(SwapStep.PAUSED);
@@ -132,8 +133,8 @@ final class Cutover {
   }
 
   private static long budgetNanos(SwappedTable table, int doublings) {
-    TableSwap paused = table.source.swap().paused(doublings);
-    return table.context.backends().pauseBudget(table.source.instance(), paused).toNanos();
+    TableSwap paused = table.source().requireSwap().paused(doublings);
+    return table.context.backends().pauseBudget(table.source().instance(), paused).toNanos();
   }
 
   /**
@@ -144,11 +145,11 @@ final class Cutover {
     if (!table.isAtCheckpoint() || limit.hasPassed()) {
       return false;
     }
-    LocatedTable source = table.source;
-    LocatedTable target = table.target;
+    LocatedTable source = table.source();
+    LocatedTable target = table.target();
     long cutoverNumber =
         TableLineage.nextCutoverNumber(
-            Math.max(source.cutoverNumber(), target.swap().cutoverNumber()));
+            Math.max(source.cutoverNumber(), target.requireSwap().cutoverNumber()));
     long scanOrderSince =
         table.sourceData().scansLike(table.targetData())
             ? source.definition().lineage().scanOrderSince()
@@ -160,14 +161,15 @@ final class Cutover {
             .definition()
             .with(ChangeLogSettings.SETTING, log)
             .withSwap(
-                target.swap().with(Role.COPY, cutoverNumber),
+                target.requireSwap().with(Role.COPY, cutoverNumber),
                 new TableLineage(source.cutoverNumber(), scanOrderSince));
     table.target = table.context.locator().alter(target, stamped, defaultDeadline());
     if (limit.hasPassed()) {
       return false;
     }
     table.onStep(SwapStep.DRAINED);
-    table.source = table.context.alter(source, source.swap().with(Role.MOVED, cutoverNumber));
+    table.source =
+        table.context.alter(source, source.requireSwap().with(Role.MOVED, cutoverNumber));
     return true;
   }
 
@@ -178,8 +180,8 @@ final class Cutover {
    *     pause
    */
   static void resumeWrites(SwappedTable table) {
-    LocatedTable paused = table.source;
-    TableSwap serving = paused.swap().with(Role.SERVES);
+    LocatedTable paused = table.source();
+    TableSwap serving = paused.requireSwap().with(Role.SERVES);
     try {
       table.source = table.context.alter(paused, serving);
     } catch (StaleRevisionException e) {
@@ -196,16 +198,16 @@ final class Cutover {
   private static void promote(SwappedTable table) {
     TableLocator locator = table.context.locator();
     try {
-      table.target = locator.promote(table.target, defaultDeadline());
+      table.target = locator.promote(table.target(), defaultDeadline());
     } catch (StaleRevisionException e) {
       // A request may have promoted the target first.
       table.target =
           locator
               .describe(table.targetInstance, table.member.table(), defaultDeadline())
-              .filter(current -> current.isActive() && current.succeeds(table.source))
+              .filter(current -> current.isActive() && current.succeeds(table.source()))
               .orElseThrow(() -> e);
     }
-    table.context.tables().update(table.target.stored(), table.targetInstance);
+    table.context.tables().update(table.target().stored(), table.targetInstance);
   }
 
   /** Completes a committed cutover by pointing the name registry at the target. */
@@ -216,9 +218,9 @@ final class Cutover {
         .context
         .registry()
         .move(
-            table.registration,
+            Objects.requireNonNull(table.registration),
             table.targetInstance,
-            table.target.cutoverNumber(),
+            table.target().cutoverNumber(),
             defaultDeadline());
     table.onStep(SwapStep.REGISTERED);
     table.waitReason = "";

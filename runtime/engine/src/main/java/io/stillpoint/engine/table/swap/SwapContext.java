@@ -16,6 +16,7 @@ import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The engine services that the parts of a swap share.
@@ -47,7 +48,7 @@ public record SwapContext(
   }
 
   /** Replaces or, given null, removes a copy's swap state. See {@link TableLocator#alter}. */
-  LocatedTable alter(LocatedTable copy, TableSwap swap) {
+  LocatedTable alter(LocatedTable copy, @Nullable TableSwap swap) {
     LocatedTable altered =
         locator().alter(copy, copy.definition().withSwap(swap), defaultDeadline());
     tables.update(altered.stored(), altered.instance());

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ final class SwapJobHandler implements JobHandler {
   private Bytes position;
 
   /** When other servers' routes from before the last cutover have expired; null until needed. */
-  private Countdown routesExpired;
+  private @Nullable Countdown routesExpired;
 
   /** Creates the handler for the swap record with the given key. */
   SwapJobHandler(SwapContext context, String key, Bytes position, Runnable onClose) {

@@ -2,6 +2,7 @@ package io.stillpoint.engine.table.swap;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.job.transfer.Cursor;
 import io.stillpoint.format.item.AttributeValue;
@@ -75,23 +76,19 @@ public final class SwapProgress {
     Map<String, AttributeValue> item = CanonicalJson.decodeItem(member.progress());
     EntryKey from =
         item.get("from") instanceof AttributeValue.B b ? EntryKey.split(b.value()) : null;
-    progress.run = ((AttributeValue.S) item.get("run")).value();
-    progress.cursor = new Cursor((int) number(item, "scan"), from);
-    progress.watermark = number(item, "watermark");
-    progress.done = number(item, "done");
-    progress.total = number(item, "total");
-    progress.millis = number(item, "millis");
-    progress.items = number(item, "items");
-    progress.bytes = number(item, "bytes");
-    progress.replicated = number(item, "replicated");
+    progress.run = StoredFields.text(item, "run");
+    progress.cursor = new Cursor((int) StoredFields.number(item, "scan"), from);
+    progress.watermark = StoredFields.number(item, "watermark");
+    progress.done = StoredFields.number(item, "done");
+    progress.total = StoredFields.number(item, "total");
+    progress.millis = StoredFields.number(item, "millis");
+    progress.items = StoredFields.number(item, "items");
+    progress.bytes = StoredFields.number(item, "bytes");
+    progress.replicated = StoredFields.number(item, "replicated");
     progress.failedCutovers =
-        item.containsKey("failedCutovers") ? (int) number(item, "failedCutovers") : 0;
-    progress.pauses = number(item, "pauses");
-    progress.pauseMillis = number(item, "pauseMillis");
+        item.containsKey("failedCutovers") ? (int) StoredFields.number(item, "failedCutovers") : 0;
+    progress.pauses = StoredFields.number(item, "pauses");
+    progress.pauseMillis = StoredFields.number(item, "pauseMillis");
     return progress;
-  }
-
-  private static long number(Map<String, AttributeValue> item, String name) {
-    return ((AttributeValue.N) item.get(name)).value().longValueExact();
   }
 }

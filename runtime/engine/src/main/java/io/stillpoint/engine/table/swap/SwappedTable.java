@@ -26,8 +26,11 @@ import io.stillpoint.engine.table.swap.SwapTransitions.Target;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds what one step knows about one table: its registration, both copies and its checkpoint.
@@ -45,16 +48,16 @@ final class SwappedTable {
   final String targetInstance;
 
   /** Null if the table is unregistered. */
-  final TableRegistration registration;
+  final @Nullable TableRegistration registration;
 
   /** The registered copy, or null if there is none. */
-  LocatedTable source;
+  @Nullable LocatedTable source;
 
   /** The other copy, or null if it is absent or unreachable. */
-  LocatedTable target;
+  @Nullable LocatedTable target;
 
   /** Why the target is unreachable, or null. */
-  String targetFailure;
+  @Nullable String targetFailure;
 
   SwapRecord record;
   SwapPhase phase;
@@ -77,7 +80,7 @@ final class SwappedTable {
     try {
       target = describe(targetInstance);
     } catch (StorageException | ServiceException e) {
-      targetFailure = e.getMessage();
+      targetFailure = Throwables.message(e);
     }
     // After a process pause, an outdated source or record could be paired with a current revision.
     if (source != null && !source.equals(describe(instance))) {
@@ -86,7 +89,17 @@ final class SwappedTable {
     context.records().requireUnchanged(record);
   }
 
-  private LocatedTable describe(String instance) {
+  /** Returns the source, which the chosen action is known to have. */
+  LocatedTable source() {
+    return Objects.requireNonNull(source, "source");
+  }
+
+  /** Returns the target, which the chosen action is known to have. */
+  LocatedTable target() {
+    return Objects.requireNonNull(target, "target");
+  }
+
+  private @Nullable LocatedTable describe(String instance) {
     return context.locator().describe(instance, member.table(), defaultDeadline()).orElse(null);
   }
 
@@ -95,7 +108,7 @@ final class SwappedTable {
    *
    * @param owned the target as this job owner last created or altered it, or null
    */
-  Action nextAction(LocatedTable owned) {
+  Action nextAction(@Nullable LocatedTable owned) {
     Source sourceState = sourceState();
     return SwapTransitions.next(goal, phase, sourceState, targetState(sourceState, owned));
   }
@@ -118,7 +131,7 @@ final class SwappedTable {
         : Source.PLAIN;
   }
 
-  private Target targetState(Source sourceState, LocatedTable owned) {
+  private Target targetState(Source sourceState, @Nullable LocatedTable owned) {
     if (target == null) {
       return targetFailure == null ? Target.ABSENT : Target.UNREACHABLE;
     } else if (!target.isLive()) {
@@ -127,32 +140,34 @@ final class SwappedTable {
     return switch (sourceState) {
       case UNREGISTERED -> isDisposable() ? Target.UNUSABLE : Target.PROTECTED;
       case MISSING ->
-          target.isActive() && target.cutoverNumber() > registration.cutoverNumber()
+          target.isActive()
+                  && target.cutoverNumber() > Objects.requireNonNull(registration).cutoverNumber()
               ? Target.SUCCESSOR
               : Target.PROTECTED;
-      case MOVED -> target.succeeds(source) ? Target.SUCCESSOR : Target.PROTECTED;
-      default -> target.rivals(source) ? Target.PROTECTED : checkpointState(owned);
+      case MOVED -> target.succeeds(source()) ? Target.SUCCESSOR : Target.PROTECTED;
+      default -> target.rivals(source()) ? Target.PROTECTED : checkpointState(owned);
     };
   }
 
   /** Returns whether the target may be deleted although no other copy is known to exist. */
   private boolean isDisposable() {
-    return isInSwap(target, record)
-        && !target.isActive()
-        && (!target.isComplete() || record.state() == State.FINISHING);
+    return isInSwap(target(), record)
+        && !target().isActive()
+        && (!target().isComplete() || record.state() == State.FINISHING);
   }
 
-  private Target checkpointState(LocatedTable owned) {
-    if (goal != Goal.MOVE || target.isActive() || !isInSwap(target, record)) {
+  private Target checkpointState(@Nullable LocatedTable owned) {
+    if (goal != Goal.MOVE || target().isActive() || !isInSwap(target(), record)) {
       return Target.UNUSABLE;
     } else if (progress.watermark == 0 || !isAtCheckpoint()) {
-      return source.succeeds(target) && source.cutoverNumber() == target.swap().cutoverNumber()
+      return source().succeeds(target())
+              && source().cutoverNumber() == target().requireSwap().cutoverNumber()
           ? Target.REUSABLE
           : Target.UNUSABLE;
-    } else if (phase == SwapPhase.PENDING && target.isComplete()) {
+    } else if (phase == SwapPhase.PENDING && target().isComplete()) {
       return Target.REUSABLE;
     }
-    return target.equals(owned) ? Target.OWNED : Target.UNFENCED;
+    return target().equals(owned) ? Target.OWNED : Target.UNFENCED;
   }
 
   private static boolean isInSwap(LocatedTable copy, SwapRecord swap) {
@@ -161,12 +176,12 @@ final class SwappedTable {
 
   /** Returns whether both copies still have everything that the checkpoint records. */
   boolean isAtCheckpoint() {
-    return Math.min(watermark(source).value(), watermark(target).value()) >= progress.watermark;
+    return Math.min(watermark(source()).value(), watermark(target()).value()) >= progress.watermark;
   }
 
   private Watermark watermark(LocatedTable copy) {
     // Including the cutover number invalidates the checkpoint when the direction changes.
-    return context.data(copy).watermark(WATERMARK, progress.run + "/" + source.cutoverNumber());
+    return context.data(copy).watermark(WATERMARK, progress.run + "/" + source().cutoverNumber());
   }
 
   /** Invalidates the checkpoint. The next {@link #checkpoint} starts a new one. */
@@ -177,8 +192,8 @@ final class SwappedTable {
 
   /** Raises both copies' watermarks to record the work done so far, then saves the progress. */
   void checkpoint() {
-    Watermark onSource = watermark(source);
-    Watermark onTarget = watermark(target);
+    Watermark onSource = watermark(source());
+    Watermark onTarget = watermark(target());
     long next = Math.max(onSource.value(), onTarget.value()) + 1;
     if (Math.min(onSource.value(), onTarget.value()) < progress.watermark
         || !targetData().commit(List.of(onTarget.raiseTo(next)))
@@ -227,27 +242,27 @@ final class SwappedTable {
    * false if time ran out.
    */
   boolean sequenceChanges(Deadline until) {
-    if (source.definition().setting(ChangeLogSettings.SETTING).isEmpty()) {
+    if (source().definition().setting(ChangeLogSettings.SETTING).isEmpty()) {
       return true;
     }
     // Only the swap may write during its pause, because it replicates the dirty keys afterward.
     TableHandle writable =
         new TableHandle(
-            source.definition().withSwap(source.swap().with(Role.SERVES)),
-            source.stored().revision(),
-            source.instance());
-    try (Lease<StorageEngine> lease = context.backends().lease(source.instance())) {
+            source().definition().withSwap(source().requireSwap().with(Role.SERVES)),
+            source().stored().revision(),
+            source().instance());
+    try (Lease<StorageEngine> lease = context.backends().lease(source().instance())) {
       return new Sequencer(context.backends().clock())
           .catchUp(new ChangeLog(writable, lease.service(), TableData::defaultDeadline), until);
     }
   }
 
   TableData sourceData() {
-    return context.data(source);
+    return context.data(source());
   }
 
   TableData targetData() {
-    return context.data(target);
+    return context.data(target());
   }
 
   void onStep(SwapStep step) {

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the actions of {@link SwapTransitions} for one table, and holds the state that a job
@@ -41,11 +43,11 @@ final class TableMover {
   private static final Duration SLICE = Duration.ofSeconds(1);
 
   /** The target as this mover last left it, or null. The fields below apply only to that target. */
-  private LocatedTable owned;
+  private @Nullable LocatedTable owned;
 
-  private BulkCopy bulkCopy;
-  private CatchUpPass pass;
-  private Cutover cutover;
+  private @Nullable BulkCopy bulkCopy;
+  private @Nullable CatchUpPass pass;
+  private @Nullable Cutover cutover;
 
   /** Performs the next action and saves the result. Returns false if the swap must wait. */
   boolean advance(SwappedTable table) {
@@ -58,7 +60,7 @@ final class TableMover {
       case CREATE_TARGET -> createTarget(table);
       case REUSE_TARGET -> reuseTarget(table, until);
       case FENCE_TARGET ->
-          own(context.alter(table.target, table.target.swap().with(Role.COPY)), true);
+          own(context.alter(table.target(), table.target().requireSwap().with(Role.COPY)), true);
       case COPY -> copy(table, until);
       case CATCH_UP -> catchUp(table, until);
       case VERIFY -> verify(table, until);
@@ -66,7 +68,7 @@ final class TableMover {
       case REGISTER -> Cutover.register(table);
       case RESUME_WRITES -> Cutover.resumeWrites(table);
       case RELEASE -> release(table);
-      case DELETE_TARGET -> context.locator().delete(table.target, defaultDeadline());
+      case DELETE_TARGET -> context.locator().delete(table.target(), defaultDeadline());
       case CLEAR_DIRTY_KEYS -> finishCleanup(table, until);
       case AWAIT_TARGET -> awaitTarget(table);
       case AWAIT_RECOVERY ->
@@ -101,13 +103,13 @@ final class TableMover {
 
   private static void startCapture(SwappedTable table) {
     TableSwap capturing = new TableSwap(table.record.id(), Role.SERVES, 0, table.targetInstance);
-    table.context.alter(table.source, capturing);
+    table.context.alter(table.source(), capturing);
     table.onStep(SwapStep.CAPTURING);
   }
 
   private void createTarget(SwappedTable table) {
     // Check again: until capture started, clients could update or delete the table.
-    List<String> violations = new SwapPreconditions(table.context).checkSource(table.source);
+    List<String> violations = new SwapPreconditions(table.context).checkSource(table.source());
     if (!violations.isEmpty()) {
       table.abort(String.join(" ", violations));
       return;
@@ -123,7 +125,7 @@ final class TableMover {
               + table.member.name()
               + "' started again, because a database was restored or lost commits.";
     }
-    own(table.target, false);
+    own(table.target(), false);
     table.startRun();
     table.enter(SwapPhase.COPYING);
     table.progress.items = 0;
@@ -152,23 +154,24 @@ final class TableMover {
   private void copy(SwappedTable table, Deadline until) {
     SwapProgress progress = table.progress;
     Runnable onPage = () -> table.onStep(SwapStep.LOADING);
-    bulkCopy.copy(
-        table.sourceData(),
-        table.targetData(),
-        progress.cursor,
-        until,
-        onPage,
-        slice -> {
-          progress.cursor = slice.next();
-          progress.items += slice.items();
-          progress.bytes += slice.bytes();
-          progress.done = progress.items;
-          progress.millis += elapsedMillis(until);
-          if (slice.complete()) {
-            table.enter(SwapPhase.CATCHING_UP);
-          }
-          table.checkpoint();
-        });
+    requireNonNull(bulkCopy)
+        .copy(
+            table.sourceData(),
+            table.targetData(),
+            progress.cursor,
+            until,
+            onPage,
+            slice -> {
+              progress.cursor = slice.next();
+              progress.items += slice.items();
+              progress.bytes += slice.bytes();
+              progress.done = progress.items;
+              progress.millis += elapsedMillis(until);
+              if (slice.complete()) {
+                table.enter(SwapPhase.CATCHING_UP);
+              }
+              table.checkpoint();
+            });
     if (table.phase == SwapPhase.CATCHING_UP) {
       table.onStep(SwapStep.LOADED);
     }
@@ -176,7 +179,7 @@ final class TableMover {
 
   /** Replicates dirty keys for as long as that reduces their number. */
   private void catchUp(SwappedTable table, Deadline until) {
-    if (pass.run(table, until) != CatchUpPass.Result.SHRINKING) {
+    if (requireNonNull(pass).run(table, until) != CatchUpPass.Result.SHRINKING) {
       table.enter(
           table.phase == SwapPhase.CATCHING_UP ? SwapPhase.VERIFYING : SwapPhase.CUTTING_OVER);
     }
@@ -188,7 +191,7 @@ final class TableMover {
 
   private void verify(SwappedTable table, Deadline until) {
     SwapProgress progress = table.progress;
-    TableDefinition definition = table.source.definition();
+    TableDefinition definition = table.source().definition();
     Comparison comparison = new Comparison(table.sourceData(), table.targetData());
     progress.total =
         progress.items * (1 + definition.indexes().size()) * comparison.scansPerSpace();
@@ -221,7 +224,7 @@ final class TableMover {
   private boolean verifyPage(SwappedTable table, Comparison comparison, int limit) {
     Comparison.Result page = comparison.compare(table.progress.cursor, limit);
     if (!areDirty(table, page)) {
-      TableDefinition definition = table.source.definition();
+      TableDefinition definition = table.source().definition();
       // If a restore caused the difference, the checkpoint fails and the copy starts again.
       table.checkpoint();
       table.abort(
@@ -239,12 +242,13 @@ final class TableMover {
     List<EntryKey> owners =
         page.differing().stream()
             .filter(entry -> page.space() != Spaces.TOKENS || hasValidToken(table, entry.key()))
-            .map(WriteContributors.owners(table.source.definition(), page.space()))
+            .map(WriteContributors.owners(table.source().definition(), page.space()))
             .distinct()
             .toList();
     List<Entry> dirty = new ArrayList<>();
     table.sourceData().lookUp(Spaces.DIRTY, owners, (entry, i) -> dirty.add(entry));
-    return dirty.stream().allMatch(entry -> entry != null && pass.needsReplication(entry));
+    return dirty.stream()
+        .allMatch(entry -> entry != null && requireNonNull(pass).needsReplication(entry));
   }
 
   /** Expired tokens may differ, because a returning Cassandra replica can revive them. */
@@ -270,7 +274,7 @@ final class TableMover {
           String.join(
               " ", new SwapPreconditions(table.context).checkColocation(table.record, ready));
     }
-    boolean proceed = table.waitReason.isEmpty() && cutover.run(table, until);
+    boolean proceed = table.waitReason.isEmpty() && requireNonNull(cutover).run(table, until);
     owned = table.target;
     return proceed;
   }
@@ -280,7 +284,8 @@ final class TableMover {
    * owner can no longer start a pause or the capture.
    */
   private static void release(SwappedTable table) {
-    table.context.alter(table.source, table.goal == Goal.KEEP_BOTH ? table.source.swap() : null);
+    table.context.alter(
+        table.source(), table.goal == Goal.KEEP_BOTH ? table.source().swap() : null);
     table.enter(SwapPhase.CLEANING_UP);
     table.onStep(SwapStep.RELEASED);
   }

@@ -49,8 +49,9 @@ final class TargetProvisioner {
 
   private static LocatedTable create(SwappedTable table, long revision) {
     SwapContext context = table.context;
-    TableSwap incomplete = new TableSwap(table.record.id(), Role.COPY, 0, table.source.instance());
-    TableDefinition copy = table.source.definition().withSwap(incomplete);
+    TableSwap incomplete =
+        new TableSwap(table.record.id(), Role.COPY, 0, table.source().instance());
+    TableDefinition copy = table.source().definition().withSwap(incomplete);
     Bytes document = TableDocument.encode(copy);
     NewTable request =
         new NewTable(copy.id(), copy.account(), copy.name(), copy.spaces(), document, revision);

@@ -12,6 +12,7 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an {@link ExpirySweep} for as long as its expiry index exists. The sweep runs on the threads
@@ -36,7 +37,7 @@ final class ExpiryJobHandler implements JobHandler {
   private Bytes reported;
   private boolean started;
   private volatile boolean stopped;
-  private volatile RuntimeException failure;
+  private volatile @Nullable RuntimeException failure;
 
   ExpiryJobHandler(
       BackendDirectory backends,

@@ -30,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +74,7 @@ final class ExpirySweep {
   private Countdown historyDue;
 
   /** The range of older times whose reads postpone {@link #historyDue}, or null. */
-  private SortRange history;
+  private @Nullable SortRange history;
 
   ExpirySweep(
       TableAccess access,

@@ -2,6 +2,7 @@ package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
@@ -36,9 +37,9 @@ record ExpiryTarget(String account, String name, TableId table, int space) {
   static ExpiryTarget decode(Bytes payload) {
     Map<String, AttributeValue> item = CanonicalJson.decodeItem(payload);
     return new ExpiryTarget(
-        ((AttributeValue.S) item.get("account")).value(),
-        ((AttributeValue.S) item.get("name")).value(),
-        TableId.of(((AttributeValue.S) item.get("table")).value()),
-        ((AttributeValue.N) item.get("space")).value().intValueExact());
+        StoredFields.text(item, "account"),
+        StoredFields.text(item, "name"),
+        TableId.of(StoredFields.text(item, "table")),
+        Math.toIntExact(StoredFields.number(item, "space")));
   }
 }
