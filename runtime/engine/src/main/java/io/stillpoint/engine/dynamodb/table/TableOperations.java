@@ -38,6 +38,8 @@ import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.protocol.model.TagChange;
 import io.stillpoint.protocol.model.UpdateTable;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -59,6 +61,11 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = TableOperations.class)
 public final class TableOperations {
+  private static final Duration PENDING_POLL = Duration.ofMillis(100);
+
+  /** The time that a change keeps for itself while it waits for the previous one. */
+  private static final Duration ALTER_RESERVE = Duration.ofMillis(1_500);
+
   private static final TableSizes.Sizes UNKNOWN_SIZES = new TableSizes.Sizes(Map.of());
 
   /** One more than the largest page of ListTables, which shows whether more tables follow. */
@@ -268,10 +275,15 @@ public final class TableOperations {
    */
   public TableInfo alter(String account, TableChange change, Deadline deadline) {
     while (true) {
+      TableInfo table = find(account, change.table(), deadline);
+      // The client may have been told that the previous change was done, so it has not waited.
+      if (table.isPending()
+          && deadline.remainingNanos() > ALTER_RESERVE.toNanos()
+          && Wait.pause(PENDING_POLL)) {
+        continue;
+      }
       try {
-        return control
-            .lifecycle()
-            .update(find(account, change.table(), deadline), change, deadline);
+        return control.lifecycle().update(table, change, deadline);
       } catch (StaleRevisionException e) {
         // The table changed concurrently. Validate the request against the new definition.
         if (deadline.hasPassed()) {

@@ -4,6 +4,7 @@ import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -62,7 +63,10 @@ final class TableAlteration {
   TableInfo update(TableInfo table, TableChange change, Deadline deadline) {
     TableDefinition next = plan(table, change.operation(), change.body());
     if (table.isPending()) {
-      throw TableErrors.inUse(table.name(), "updated");
+      // DynamoDB would accept this change now, so the error must be one that SDKs retry.
+      throw notChanged(
+          table.name(),
+          "The backend instance '" + table.instance() + "' has not finished the previous change.");
     }
     Attempt attempt = Attempt.within(deadline);
     try {
@@ -82,8 +86,10 @@ final class TableAlteration {
   /** Records the intent of an update whose attempt failed, or else reports that failure. */
   private void begin(TableIntent intent, RuntimeException failure) {
     boolean unknown = failure instanceof OutcomeUnknownException;
+    boolean overtaken = false;
     try {
-      if (intents.begin(intent, defaultDeadline()).isEmpty()) {
+      overtaken = intents.begin(intent, defaultDeadline()).isPresent();
+      if (!overtaken) {
         return;
       }
     } catch (StorageException | ServiceException e) {
@@ -93,10 +99,15 @@ final class TableAlteration {
     }
     String name = intent.definition().name();
     String reason = "The backend instance '" + intent.instance() + "' did not finish in time.";
-    throw unknown
-        ? TableErrors.outcomeUnknown(intent.operation(), name, reason)
-        : new ServiceException(
-            ErrorType.SERVICE_UNAVAILABLE, reason + " Table '" + name + "' was not changed.");
+    if (unknown) {
+      throw TableErrors.outcomeUnknown(intent.operation(), name, reason);
+    }
+    throw overtaken ? new StaleRevisionException(reason, 0) : notChanged(name, reason);
+  }
+
+  private static ServiceException notChanged(String table, String reason) {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE, reason + " Table '" + table + "' was not changed.");
   }
 
   private TableDefinition plan(TableInfo table, String operation, Json.Obj request) {

@@ -122,7 +122,8 @@ public final class TableLifecycle {
    *
    * @return the changed table, which is {@linkplain TableInfo#isPending pending} if its instance is
    *     slow
-   * @throws ServiceException RESOURCE_IN_USE during a swap or a pending update
+   * @throws ServiceException RESOURCE_IN_USE during a swap; SERVICE_UNAVAILABLE during a pending
+   *     update
    * @throws io.stillpoint.api.error.StaleRevisionException if the table has changed since it was
    *     read; nothing was changed
    */

@@ -159,6 +159,28 @@ class SlowTableOperationsTest {
   }
 
   @Test
+  void appliesChangeThatFollowsUnfinishedOne() {
+    try (ApiServer server = server()) {
+      server.create("FarExpiring");
+      server.awaitActive("FarExpiring");
+      beforeChange =
+          deadline -> {
+            if (stalled) {
+              throw new OutcomeUnknownException("the connection was lost");
+            }
+          };
+      server.client.ok("UpdateTimeToLive", ENABLE_TTL);
+      String tag =
+          "{'ResourceArn':'arn:aws:dynamodb:us-east-1:000000000000:table/FarExpiring',"
+              + "'Tags':[{'Key':'k','Value':'v'}]}";
+      assertContains(
+          server.client.send("TagResource", tag).toString(), "ServiceUnavailable", "'far'");
+      stalled = false;
+      await("a retry succeeds", () -> server.client.send("TagResource", tag).status() == 200);
+    }
+  }
+
+  @Test
   void keepsAcceptedStreamArnAfterConcurrentChange() {
     String accepted;
     try (ApiServer doomed = server()) {
