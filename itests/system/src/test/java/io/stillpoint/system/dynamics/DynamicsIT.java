@@ -6,6 +6,7 @@ import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.Waits;
+import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Outcome;
@@ -16,9 +17,6 @@ import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +89,7 @@ class DynamicsIT {
     exports = folder;
     try (FelixServer started =
         FelixServer.startAt(
-            freePort(), data, "path=" + data.resolve("data/local.db"), "readers=8")) {
+            ServerProcess.freePort(), data, "path=" + data.resolve("data/local.db"), "readers=8")) {
       server = started;
       bundle = new BundleControl(server, symbolicName);
       createTables();
@@ -111,12 +109,6 @@ class DynamicsIT {
         Dump dump = SdkTable.dump(sdk, loaded);
         new HistoryChecker().check(history.entries(), List.of(dump)).assertAccepted();
       }
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
     }
   }
 

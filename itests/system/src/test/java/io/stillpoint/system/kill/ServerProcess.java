@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -79,13 +81,26 @@ public final class ServerProcess implements AutoCloseable {
    */
   public static ServerProcess start(Path data, List<String> prefix, Map<String, String> environment)
       throws IOException, InterruptedException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
-    ServerProcess server = new ServerProcess(data, port, prefix, environment);
+    ServerProcess server = new ServerProcess(data, freePort(), prefix, environment);
     server.start();
     return server;
+  }
+
+  /**
+   * Returns a free port below the ephemeral range. The kernel could give one from that range to
+   * another test's socket while the server is starting or stopped.
+   */
+  public static int freePort() throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
+      try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return free.getLocalPort();
+      } catch (BindException inUse) {
+        if (attempt == 100) {
+          throw inUse;
+        }
+      }
+    }
   }
 
   public URI endpoint() {
