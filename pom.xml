@@ -714,7 +714,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
             </goals>
             <configuration>
               <target>
-                <echo level="info">A full build takes about 17 minutes on two cores. With -Pquick it takes under three.</echo>
+                <echo level="info">A full build takes about 17 minutes on two cores. With -Pquick it takes about four.</echo>
               </target>
             </configuration>
           </execution>
