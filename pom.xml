@@ -54,6 +54,8 @@
     <unit.test.forks>4</unit.test.forks>
     <integration.test.forks>3</integration.test.forks>
     <!-- The longest suites, those of Cassandra and MongoDB, must not start last. -->
+    <!-- The TCK repeats its races less often and kills no process, except in a soak. -->
+    <stillpoint.tck.sample>true</stillpoint.tck.sample>
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <surefire.useModulePath>false</surefire.useModulePath>
@@ -658,6 +660,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
             <excludedGroups>${excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <stillpoint.tck.results>${project.build.directory}/contracts</stillpoint.tck.results>
+              <stillpoint.tck.sample>${stillpoint.tck.sample}</stillpoint.tck.sample>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -904,6 +907,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <stillpoint.workerKills>50</stillpoint.workerKills>
         <stillpoint.rounds>40</stillpoint.rounds>
         <stillpoint.cycles>10</stillpoint.cycles>
+        <stillpoint.tck.sample>false</stillpoint.tck.sample>
         <!-- Fewer forks, because some soak tests measure throughput and latency. -->
         <unit.test.forks>2</unit.test.forks>
         <integration.test.forks>1</integration.test.forks>

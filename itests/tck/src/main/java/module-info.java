@@ -5,6 +5,7 @@ open module io.stillpoint.tck {
   requires com.fasterxml.jackson.databind;
   requires io.stillpoint.format;
   requires io.stillpoint.support;
+  requires java.management;
   requires org.apache.felix.configadmin;
   requires org.apache.felix.framework;
   requires org.osgi.service.component;
@@ -29,6 +30,7 @@ open module io.stillpoint.tck {
   exports io.stillpoint.tck.requests;
   exports io.stillpoint.tck.snapshot;
   exports io.stillpoint.tck.storage;
+  exports io.stillpoint.tck.suite;
 
   uses org.osgi.framework.launch.FrameworkFactory;
 }

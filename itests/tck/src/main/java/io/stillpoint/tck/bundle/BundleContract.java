@@ -1,8 +1,10 @@
 package io.stillpoint.tck.bundle;
 
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.SnapshotEngine;
@@ -23,6 +25,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Commits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("VEND-1")
 @Timeout(120)
-public abstract class BundleContract {
+public abstract class BundleContract implements BackendSource {
   private TestFramework framework;
 
   /**
@@ -84,6 +88,26 @@ public abstract class BundleContract {
     assertServes();
     framework.backend().update();
     assertServes();
+  }
+
+  /** The properties select the contracts, so a difference would leave a promise untested. */
+  @Test
+  void declaresPropertiesThatWereTested() throws Exception {
+    framework.configure(settings());
+    framework.awaitStatus(InstanceStatus.SERVING);
+    try (BackendUnderTest backend = backend()) {
+      for (String key :
+          List.of(
+              BackendProperties.DURABLE,
+              BackendProperties.UPDATE_MODE,
+              BackendProperties.SCAN_ORDER)) {
+        requireEqual(
+            "VEND-4/declared",
+            "the bundle declares " + key + " as BackendUnderTest.properties() does",
+            String.valueOf(backend.properties().get(key)),
+            String.valueOf(framework.property(key)));
+      }
+    }
   }
 
   /** Makes real calls, because a driver loads most of its classes on first use. */

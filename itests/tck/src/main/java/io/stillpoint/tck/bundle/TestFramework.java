@@ -153,6 +153,10 @@ public final class TestFramework {
     }
   }
 
+  Object property(String key) {
+    return context().getServiceReference(StorageEngine.class).getProperty(key);
+  }
+
   /** Returns a registered service, or null if there is none. */
   public <S> S service(Class<S> type) {
     ServiceReference<S> reference = context().getServiceReference(type);

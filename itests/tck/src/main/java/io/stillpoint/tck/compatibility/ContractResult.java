@@ -47,16 +47,14 @@ public record ContractResult(String backend, String contract, Outcome outcome) {
   /**
    * Writes this result to a folder, creating the folder if necessary.
    *
-   * @param test the test class; its previous result is replaced
+   * @param test names the test class and contract, whose previous result is replaced
    */
-  public void write(Path folder, Class<?> test) throws IOException {
+  public void write(Path folder, String test) throws IOException {
     Files.createDirectories(folder);
-    Files.write(
-        folder.resolve(test.getName() + FILE_SUFFIX),
-        List.of(backend, contract, outcome.toString()));
+    Files.write(folder.resolve(test + FILE_SUFFIX), List.of(backend, contract, outcome.toString()));
   }
 
-  /** Reads all results in a folder. */
+  /** Reads all results in a folder, combining those of the same backend and contract. */
   public static List<ContractResult> readAll(Path folder) throws IOException {
     List<ContractResult> results = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
@@ -65,6 +63,14 @@ public record ContractResult(String backend, String contract, Outcome outcome) {
         results.add(new ContractResult(lines.get(0), lines.get(1), Outcome.of(lines.get(2))));
       }
     }
-    return results;
+    return results.stream()
+        .filter(result -> results.stream().noneMatch(other -> other.overrides(result)))
+        .toList();
+  }
+
+  private boolean overrides(ContractResult other) {
+    return backend.equals(other.backend)
+        && contract.equals(other.contract)
+        && outcome.compareTo(other.outcome) > 0;
   }
 }

@@ -1,12 +1,17 @@
 package io.stillpoint.tck.harness;
 
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import java.io.IOException;
+import java.io.Serializable;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,7 +28,7 @@ public interface BackendUnderTest extends AutoCloseable {
 
   /**
    * Opens an instance and waits until it is serving. May be called again after {@link
-   * Instance#close}; only one instance is open at a time.
+   * Instance#close}; only one instance is open at a time, unless the update mode is OVERLAPPING.
    */
   Instance open() throws IOException;
 
@@ -62,22 +67,49 @@ public interface BackendUnderTest extends AutoCloseable {
     return usual;
   }
 
-  /** Returns whether committed data survives closing and reopening the instance. */
-  boolean isDurable();
+  /**
+   * Returns the {@link BackendProperties} with which the bundle registers such an instance. They
+   * select the contracts, so take them from the bundle's own code. {@code BundleContract} compares
+   * them with what the packaged bundle declares.
+   */
+  Map<String, ?> properties();
+
+  /** Returns whether the properties declare that committed data survives the process. */
+  default boolean isDurable() {
+    return Boolean.parseBoolean(String.valueOf(properties().get(BackendProperties.DURABLE)));
+  }
+
+  /** Returns the update mode that the properties declare. */
+  default UpdateMode updateMode() {
+    Object mode = properties().get(BackendProperties.UPDATE_MODE);
+    return mode == null ? UpdateMode.EXCLUSIVE : UpdateMode.valueOf(mode.toString());
+  }
+
+  /**
+   * Returns a way to open this database from another process or class loader. A durable backend
+   * must implement this method.
+   */
+  default Opener opener() {
+    throw new AssertionError("a durable backend must implement BackendUnderTest.opener()");
+  }
+
+  /**
+   * Returns the folder with all files of an embedded database, or empty if a database server owns
+   * them. The TCK makes their reads and writes fail, and replaces the folder's contents while no
+   * instance is open. A durable EXCLUSIVE backend must implement this method.
+   */
+  default Optional<Path> folder() {
+    if (isDurable() && updateMode() == UpdateMode.EXCLUSIVE) {
+      throw new AssertionError("an embedded backend must implement BackendUnderTest.folder()");
+    }
+    return Optional.empty();
+  }
 
   /** Returns the backend's declared snapshot behavior. */
   SnapshotBehavior snapshotBehavior();
 
   /** Returns backup and restore operations, which {@code RecoveryContract} requires. */
   default Optional<Backups> backups() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns ways to open the database a second time, which {@code ExclusiveContract} requires.
-   * Empty if instances may share the database.
-   */
-  default Optional<Contenders> contenders() {
     return Optional.empty();
   }
 
@@ -99,15 +131,12 @@ public interface BackendUnderTest extends AutoCloseable {
   }
 
   /**
-   * Attempts to open a second instance on an exclusive database. Each method opens the instance as
-   * the bundle would, and closes it immediately on success.
+   * Opens an instance as {@link BackendUnderTest#open} does. It is serialized, so write it as a
+   * lambda that captures only values such as strings, and not a {@code Path} or {@code this}.
    */
-  interface Contenders {
-    /** Opens from a new class loader. Returns the failure reason, or an empty string on success. */
-    String openInAnotherLoader() throws Exception;
-
-    /** Opens from a new process. Returns the failure reason, or an empty string on success. */
-    String openInAnotherProcess() throws Exception;
+  @FunctionalInterface
+  interface Opener extends Serializable {
+    Instance open() throws IOException;
   }
 
   /** The services of an open instance. */

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,11 +38,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Base class of all contracts. Opens an instance on an empty database for each test and provides
  * helpers for common SPI calls.
  */
-@ExtendWith(ResultRecorder.class)
+@ExtendWith({ResultRecorder.class, FailureExplainer.class})
 public abstract class ContractTest {
   /** The account that tests create tables in. */
   protected static final String ACCOUNT = "000000000000";
 
+  private final List<String> unobserved = new ArrayList<>();
   private BackendUnderTest backend;
   private BackendUnderTest.Instance instance;
 
@@ -67,7 +69,9 @@ public abstract class ContractTest {
   @AfterEach
   void closeInstance() throws IOException {
     try {
-      instance.close();
+      if (instance != null) {
+        instance.close();
+      }
     } finally {
       backend.close();
     }
@@ -122,6 +126,16 @@ public abstract class ContractTest {
    */
   protected static void requireObservable(boolean observable, String feature) {
     Assumptions.assumeTrue(observable, () -> "not observable: " + feature);
+  }
+
+  /** Reports a feature that the test could not observe, although it checked the rest. */
+  protected final void noteUnobserved(String feature) {
+    unobserved.add(feature);
+  }
+
+  /** Returns the features that this test could not observe. */
+  public final List<String> unobserved() {
+    return List.copyOf(unobserved);
   }
 
   protected static Deadline defaultDeadline() {

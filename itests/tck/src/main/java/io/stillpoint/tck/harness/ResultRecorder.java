@@ -14,25 +14,27 @@ import org.opentest4j.TestAbortedException;
  */
 final class ResultRecorder implements AfterEachCallback {
   private static final String FOLDER_PARAMETER = "stillpoint.tck.results";
-  private static final String CONTRACT_SUFFIX = "Contract";
 
   @Override
   public void afterEach(ExtensionContext test) throws IOException {
     String folder = test.getConfigurationParameter(FOLDER_PARAMETER).orElse("");
-    Class<?> testClass = test.getRequiredTestClass();
-    String contract = contract(testClass);
+    String contract = Contracts.name(test.getRequiredTestClass());
+    String key =
+        test.getRequiredTestInstances().getAllInstances().get(0).getClass().getName()
+            + "."
+            + contract;
     if (folder.isEmpty() || contract.isEmpty()) {
       return;
     }
     // The root store lasts for one run, so a rerun does not inherit earlier failures.
     ExtensionContext.Store outcomes =
         test.getRoot().getStore(ExtensionContext.Namespace.create(ResultRecorder.class));
-    Outcome before = outcomes.get(testClass, Outcome.class);
+    Outcome before = outcomes.get(key, Outcome.class);
     Outcome now = outcome(test);
     if (before == null || before.compareTo(now) < 0) {
-      outcomes.put(testClass, now);
+      outcomes.put(key, now);
       String backend = ((ContractTest) test.getRequiredTestInstance()).backendUnderTest().name();
-      new ContractResult(backend, contract, now).write(Path.of(folder), testClass);
+      new ContractResult(backend, contract, now).write(Path.of(folder), key);
     }
   }
 
@@ -42,18 +44,5 @@ final class ResultRecorder implements AfterEachCallback {
       return Outcome.PASSED;
     }
     return failure instanceof TestAbortedException ? Outcome.NOT_RUN : Outcome.FAILED;
-  }
-
-  /**
-   * Returns the name of the contract that a test class extends, or an empty string if there is
-   * none.
-   */
-  private static String contract(Class<?> testClass) {
-    for (Class<?> each = testClass; each != null; each = each.getSuperclass()) {
-      if (each.getSimpleName().endsWith(CONTRACT_SUFFIX)) {
-        return each.getSimpleName();
-      }
-    }
-    return "";
   }
 }

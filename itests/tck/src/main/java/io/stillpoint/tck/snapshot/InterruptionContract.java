@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 
 /**
  * Verifies how an open snapshot reacts when its table is deleted, an index is dropped or the
@@ -42,9 +41,8 @@ public abstract class InterruptionContract extends SnapshotContractTest {
   }
 
   @Test
-  void endsAsDeclaredOnTableDelete(TestInfo test) throws Exception {
+  void endsAsDeclaredOnTableDelete() throws Exception {
     assertEnding(
-        test,
         "CONF-6/delete",
         behavior().onDelete(),
         writer -> {
@@ -95,9 +93,8 @@ public abstract class InterruptionContract extends SnapshotContractTest {
   }
 
   @Test
-  void endsAsDeclaredOnIndexDrop(TestInfo test) throws Exception {
+  void endsAsDeclaredOnIndexDrop() throws Exception {
     assertEnding(
-        test,
         "CONF-6/index-drop",
         behavior().onIndexDrop(),
         writer -> {
@@ -111,15 +108,14 @@ public abstract class InterruptionContract extends SnapshotContractTest {
   }
 
   @Test
-  void endsAsDeclaredOnStop(TestInfo test) throws Exception {
-    assertEnding(test, "CONF-6/stop", behavior().onStop(), writer -> instance().close());
+  void endsAsDeclaredOnStop() throws Exception {
+    assertEnding("CONF-6/stop", behavior().onStop(), writer -> instance().close());
   }
 
   @Test
   @Tag("RT-4")
-  void endsAsDeclaredOnAbort(TestInfo test) throws Exception {
+  void endsAsDeclaredOnAbort() throws Exception {
     assertEnding(
-        test,
         "CONF-6/abort",
         behavior().onStop(),
         writer -> {
@@ -134,9 +130,8 @@ public abstract class InterruptionContract extends SnapshotContractTest {
         });
   }
 
-  private void assertEnding(TestInfo test, String id, Ending declared, Event event)
-      throws Exception {
-    hooks(test, "a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
+  private void assertEnding(String id, Ending declared, Event event) throws Exception {
+    hooks("a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     TableWriter writer = indexedTable("Cities");
     List<Entry> read = new ArrayList<>();
     writer.put(items(0, ITEMS, 0));

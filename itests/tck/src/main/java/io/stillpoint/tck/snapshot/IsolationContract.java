@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 
 /** Verifies that a snapshot is isolated from writes that commit after it opens. */
 @Tag("CONF-1")
@@ -44,9 +43,9 @@ public abstract class IsolationContract extends SnapshotContractTest {
   }
 
   @Test
-  void isolatesItemsFromLaterWrites(TestInfo test) {
+  void isolatesItemsFromLaterWrites() {
     TableWriter writer = populatedTable();
-    Optional<SnapshotHooks> hooks = hooks(test, "round trips before and after the writes");
+    Optional<SnapshotHooks> hooks = hooks("round trips before and after the writes");
     hooks.ifPresent(h -> h.fetchSize(PAGE_SIZE));
     long before = hooks.map(SnapshotHooks::roundTrips).orElse(0L);
     List<Entry> read = new ArrayList<>();

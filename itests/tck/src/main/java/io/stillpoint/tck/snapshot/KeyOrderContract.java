@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 
 /**
  * Verifies for each key type that a snapshot returns every item once, and in key order if the
@@ -107,33 +106,33 @@ public abstract class KeyOrderContract extends SnapshotContractTest {
   }
 
   @Test
-  void streamsStringHashKeys(TestInfo test) {
-    assertStreamsAllKeys(test, AttributeValue.Type.S, null);
+  void streamsStringHashKeys() {
+    assertStreamsAllKeys(AttributeValue.Type.S, null);
   }
 
   @Test
-  void streamsNumberHashKeys(TestInfo test) {
-    assertStreamsAllKeys(test, AttributeValue.Type.N, null);
+  void streamsNumberHashKeys() {
+    assertStreamsAllKeys(AttributeValue.Type.N, null);
   }
 
   @Test
-  void streamsBinaryHashKeys(TestInfo test) {
-    assertStreamsAllKeys(test, AttributeValue.Type.B, null);
+  void streamsBinaryHashKeys() {
+    assertStreamsAllKeys(AttributeValue.Type.B, null);
   }
 
   @Test
-  void streamsStringRangeKeys(TestInfo test) {
-    assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.S);
+  void streamsStringRangeKeys() {
+    assertStreamsAllKeys(AttributeValue.Type.S, AttributeValue.Type.S);
   }
 
   @Test
-  void streamsNumberRangeKeys(TestInfo test) {
-    assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.N);
+  void streamsNumberRangeKeys() {
+    assertStreamsAllKeys(AttributeValue.Type.S, AttributeValue.Type.N);
   }
 
   @Test
-  void streamsBinaryRangeKeys(TestInfo test) {
-    assertStreamsAllKeys(test, AttributeValue.Type.S, AttributeValue.Type.B);
+  void streamsBinaryRangeKeys() {
+    assertStreamsAllKeys(AttributeValue.Type.S, AttributeValue.Type.B);
   }
 
   /** Keeps the backend's own page size, so that pages end at a byte limit. */
@@ -152,9 +151,8 @@ public abstract class KeyOrderContract extends SnapshotContractTest {
     }
   }
 
-  private void assertStreamsAllKeys(
-      TestInfo test, AttributeValue.Type hash, AttributeValue.Type range) {
-    hooks(test, "a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
+  private void assertStreamsAllKeys(AttributeValue.Type hash, AttributeValue.Type range) {
+    hooks("a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     KeySchema key =
         new KeySchema(attribute("h", hash), range == null ? null : attribute("r", range));
     TableWriter writer =

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 
 /**
  * Verifies that a snapshot releases its permit however it ends, and that a cursor throws at most
@@ -32,10 +31,10 @@ public abstract class ReleaseContract extends SnapshotContractTest {
   private int permits;
 
   @BeforeEach
-  void populateTable(TestInfo test) {
+  void populateTable() {
     writer = indexedTable("Cities");
     writer.put(items(0, ITEMS, 0));
-    hooks(test, "a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
+    hooks("a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     permits = freePermits();
   }
 

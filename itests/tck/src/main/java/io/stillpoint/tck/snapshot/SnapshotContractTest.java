@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 /**
@@ -59,10 +58,10 @@ public abstract class SnapshotContractTest extends ContractTest {
         "the instance provides hooks if and only if the backend declares them");
   }
 
-  /** Returns the hooks. If there are none, prints which feature the test cannot observe. */
-  final Optional<SnapshotHooks> hooks(TestInfo test, String feature) {
+  /** Returns the hooks. If there are none, reports which feature the test cannot observe. */
+  final Optional<SnapshotHooks> hooks(String feature) {
     if (instance().hooks().isEmpty()) {
-      System.out.println(test.getDisplayName() + ": not observable: " + feature);
+      noteUnobserved(feature);
     }
     return instance().hooks();
   }

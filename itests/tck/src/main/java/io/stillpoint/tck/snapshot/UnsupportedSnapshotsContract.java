@@ -1,5 +1,6 @@
 package io.stillpoint.tck.snapshot;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
@@ -16,13 +17,15 @@ import org.junit.jupiter.api.Test;
 @Tag("SNAP-6")
 @Tag("VEND-2")
 public abstract class UnsupportedSnapshotsContract extends ContractTest {
-  /** Returns the value of the backend's {@code stillpoint.backend} service property. */
-  protected abstract String backendName();
-
   @Test
   void rejectsOpenBeforeTableLookup() {
     Assumptions.assumeFalse(
         backendUnderTest().snapshotBehavior().supported(), "not run: declared as supported");
+    ContractAssertions.requireEqual(
+        "SNAP-6/undeclared",
+        "a backend without snapshots has no permits",
+        0,
+        storage().limits().permits());
     if (instance().snapshots() == null) {
       return;
     }
@@ -40,7 +43,10 @@ public abstract class UnsupportedSnapshotsContract extends ContractTest {
       ContractAssertions.require(
           "SNAP-6/unsupported",
           "the error names the backend",
-          thrown.getMessage().contains(backendName()),
+          thrown
+              .getMessage()
+              .contains(
+                  String.valueOf(backendUnderTest().properties().get(BackendProperties.BACKEND))),
           thrown::getMessage);
     }
   }

@@ -4,20 +4,29 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Isolated;
+import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Verifies that only one instance at a time can open a database whose update mode is EXCLUSIVE. A
- * rejected attempt must not disturb the owner. Requires {@link BackendUnderTest#contenders}.
+ * rejected attempt must not disturb the owner.
  */
 @Tag("DDB-12")
 public abstract class ExclusiveContract extends ContractTest {
-  private BackendUnderTest.Contenders contenders() {
-    return backendUnderTest()
-        .contenders()
-        .orElseThrow(
-            () -> new AssertionError("ExclusiveContract requires BackendUnderTest.contenders()"));
+  /** Returns a task that yields why the database cannot be opened, or "" if it can. */
+  private Isolated.Task<String> attempt() {
+    BackendUnderTest.Opener opener = backendUnderTest().opener();
+    return () -> {
+      try {
+        opener.open().close();
+        return "";
+      } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
+        return e + (e.getCause() == null ? "" : ", caused by " + e.getCause());
+      }
+    };
   }
 
   private static void requireRejected(String id, String contender, String reason) {
@@ -34,7 +43,7 @@ public abstract class ExclusiveContract extends ContractTest {
     requireRejected(
         "DDB-12/one-loader",
         "another class loader of this process",
-        contenders().openInAnotherLoader());
+        Isolated.inClassLoader(attempt()));
     put(table.at(), key("p", "a"), "after");
     ContractAssertions.requireEqual(
         "DDB-12/owner-keeps-serving",
@@ -45,7 +54,8 @@ public abstract class ExclusiveContract extends ContractTest {
 
   @Test
   void rejectsOpenFromSecondProcess() throws Exception {
-    requireRejected("DDB-12/one-process", "another process", contenders().openInAnotherProcess());
+    requireRejected(
+        "DDB-12/one-process", "another process", Isolated.inProcess(Map.of(), attempt()));
   }
 
   /**
@@ -57,8 +67,9 @@ public abstract class ExclusiveContract extends ContractTest {
     requireRejected(
         "DDB-12/one-loader",
         "another class loader of this process",
-        contenders().openInAnotherLoader());
-    requireRejected("DDB-12/stays-owned", "another process", contenders().openInAnotherProcess());
+        Isolated.inClassLoader(attempt()));
+    requireRejected(
+        "DDB-12/stays-owned", "another process", Isolated.inProcess(Map.of(), attempt()));
   }
 
   @Test
@@ -70,12 +81,12 @@ public abstract class ExclusiveContract extends ContractTest {
                 "DDB-12/successor",
                 "another class loader can open a closed database",
                 "",
-                contenders().openInAnotherLoader());
+                Isolated.inClassLoader(attempt()));
             ContractAssertions.requireEqual(
                 "DDB-12/successor",
                 "another process can open a closed database",
                 "",
-                contenders().openInAnotherProcess());
+                Isolated.inProcess(Map.of(), attempt()));
           } catch (Exception e) {
             throw new AssertionError("cannot start a second instance", e);
           }

@@ -1,18 +1,8 @@
 package io.stillpoint.tck.cassandra;
 
 import io.stillpoint.cassandra.testing.CassandraTestServer;
-import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.harness.BackendUnderTest;
-import io.stillpoint.tck.snapshot.UnsupportedSnapshotsContract;
-import io.stillpoint.tck.storage.CatalogContract;
-import io.stillpoint.tck.storage.CommitContract;
-import io.stillpoint.tck.storage.ConcurrencyContract;
-import io.stillpoint.tck.storage.DeletionContract;
-import io.stillpoint.tck.storage.LifecycleContract;
-import io.stillpoint.tck.storage.LockContract;
-import io.stillpoint.tck.storage.RangeContract;
-import io.stillpoint.tck.storage.ReadContract;
-import io.stillpoint.tck.storage.WeakeningContract;
+import io.stillpoint.tck.suite.BackendTck;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -22,7 +12,9 @@ import org.junit.jupiter.api.Tag;
  * Runs the contracts and the backend's own tests on Cassandra. They share one class so that they
  * share one node.
  */
-class CassandraContractTest implements BackendSource {
+@Tag("CASS-1")
+@Tag("properties")
+class CassandraContractTest extends BackendTck {
   private static String keyspace;
 
   @BeforeAll
@@ -43,33 +35,6 @@ class CassandraContractTest implements BackendSource {
   }
 
   @Nested
-  class Catalogs extends CatalogContract {}
-
-  @Nested
-  class Batches extends CommitContract {}
-
-  @Nested
-  class Concurrency extends ConcurrencyContract {}
-
-  @Nested
-  class Deletions extends DeletionContract {}
-
-  @Nested
-  class Lifecycle extends LifecycleContract {}
-
-  @Nested
-  class Locks extends LockContract {}
-
-  @Nested
-  class Ranges extends RangeContract {}
-
-  @Nested
-  class Reads extends ReadContract {}
-
-  @Nested
-  class Weakenings extends WeakeningContract {}
-
-  @Nested
   class CommitFaults extends CommitFaultCases {}
 
   @Nested
@@ -77,13 +42,4 @@ class CassandraContractTest implements BackendSource {
 
   @Nested
   class Layout extends LayoutCases {}
-
-  @Nested
-  @Tag("CASS-1")
-  class NoSnapshots extends UnsupportedSnapshotsContract {
-    @Override
-    protected String backendName() {
-      return "cassandra";
-    }
-  }
 }

@@ -3,6 +3,8 @@ package io.stillpoint.tck.cassandra;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,9 +36,13 @@ record CassandraUnderTest(String keyspace) implements BackendUnderTest {
   }
 
   Settings settings(String... overrides) {
+    return CassandraInstances.settings(config(), overrides);
+  }
+
+  private List<String> config() {
     List<String> lines = new ArrayList<>(CassandraTestServer.config("tck", keyspace));
     lines.add("cqlTables=2");
-    return CassandraInstances.settings(lines, overrides);
+    return lines;
   }
 
   @Override
@@ -53,8 +60,22 @@ record CassandraUnderTest(String keyspace) implements BackendUnderTest {
   }
 
   @Override
-  public boolean isDurable() {
-    return true;
+  public Map<String, ?> properties() {
+    return Map.of(
+        BackendProperties.BACKEND,
+        "cassandra",
+        BackendProperties.UPDATE_MODE,
+        UpdateMode.OVERLAPPING.name(),
+        BackendProperties.DURABLE,
+        true);
+  }
+
+  @Override
+  public Opener opener() {
+    List<String> config = config();
+    return () ->
+        new OpenInstance(
+            CassandraInstances.open(CassandraInstances.settings(config), Interceptor.NONE));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.stillpoint.tck.mongodb;
 
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.mongodb.MongoInstance;
@@ -10,7 +12,10 @@ import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
 import io.stillpoint.tck.harness.SnapshotHooks;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Adapts the MongoDB backend to the TCK, using a new database on the {@link MongoTestServer}. */
@@ -27,28 +32,41 @@ final class MongoUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public BackendUnderTest.Instance open() {
-    return open(Duration.ZERO);
+  public BackendUnderTest.Instance open() throws IOException {
+    return opener().open();
   }
 
-  private BackendUnderTest.Instance open(Duration delay) {
-    MongoHooks hooks = new MongoHooks();
-    Settings settings =
-        MongoInstances.settings(
-            MongoTestServer.config("tck", database),
-            "uri=" + MongoTestServer.uri() + WEAK_OPTIONS,
-            "controlPlaneDelay=" + delay.toMillis());
-    return new OpenInstance(MongoInstances.open(settings, hooks), Optional.of(hooks));
-  }
-
-  @Override
-  public Optional<BackendUnderTest.Instance> openWithDelayedDeletes(Duration delay) {
-    return Optional.of(open(delay));
+  private Opener opener(Duration delay) {
+    List<String> config = MongoTestServer.config("tck", database);
+    String uri = "uri=" + MongoTestServer.uri() + WEAK_OPTIONS;
+    return () -> {
+      MongoHooks hooks = new MongoHooks();
+      Settings settings =
+          MongoInstances.settings(config, uri, "controlPlaneDelay=" + delay.toMillis());
+      return new OpenInstance(MongoInstances.open(settings, hooks), Optional.of(hooks));
+    };
   }
 
   @Override
-  public boolean isDurable() {
-    return true;
+  public Optional<BackendUnderTest.Instance> openWithDelayedDeletes(Duration delay)
+      throws IOException {
+    return Optional.of(opener(delay).open());
+  }
+
+  @Override
+  public Map<String, ?> properties() {
+    return Map.of(
+        BackendProperties.BACKEND,
+        "mongodb",
+        BackendProperties.UPDATE_MODE,
+        UpdateMode.OVERLAPPING.name(),
+        BackendProperties.DURABLE,
+        true);
+  }
+
+  @Override
+  public Opener opener() {
+    return opener(Duration.ZERO);
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.List;
 // Edits are fragments of lines, which text blocks would not make clearer.
 @SuppressWarnings("StringConcatToTextBlock")
 final class CoordinationMutants {
-  private static final String TEST = "SqliteCoordinationTest$";
+  private static final String TEST = "SqliteFileContractTest$";
   private static final String JOBS = "coordination/SqliteJobs.java";
   private static final String OWNERSHIP = "coordination/SqliteOwnership.java";
   private static final String PUBLICATIONS = "coordination/SqlitePublications.java";

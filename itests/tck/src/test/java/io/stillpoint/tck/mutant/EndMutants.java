@@ -4,7 +4,7 @@ import java.util.List;
 
 /** SQLite mutants that break snapshot cleanup and error reporting. */
 final class EndMutants {
-  private static final String FILE = "SqliteFileSnapshotTest$";
+  private static final String FILE = "SqliteFileContractTest$";
   private static final String FAILED = FILE + "Releases#throwsOnceAndReleasesOnFailedFetch";
   private static final String SNAPSHOT = "support/snapshot/PagedSnapshot.java";
 
@@ -29,7 +29,7 @@ final class EndMutants {
                 "if (how != End.DRAINED) {\n      view.reader().end(reason);\n    }"),
         Mutant.of(
                 "permit kept by a drained copy in memory",
-                "SqliteMemorySnapshotTest$Releases#releasesPermitWithLastItem",
+                "SqliteMemoryContractTest$Releases#releasesPermitWithLastItem",
                 "SNAP-2/drained")
             .edit(
                 "snapshot/SqliteSnapshot.java",
@@ -40,7 +40,7 @@ final class EndMutants {
             .edit(SNAPSHOT, FAILURE_ENDS, ""),
         Mutant.of(
                 "in-memory snapshot releases its slot on open",
-                "SqliteMemorySnapshotTest$OpenErrors#failsFastWithoutFreePermit",
+                "SqliteMemoryContractTest$OpenErrors#failsFastWithoutFreePermit",
                 "SNAP-8/free")
             .edit(
                 "snapshot/SqliteSnapshots.java",

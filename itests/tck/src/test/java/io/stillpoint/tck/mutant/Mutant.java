@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * @param module the module to mutate
  * @param name a description of the defect
  * @param edits the source edits, applied in order
- * @param target the test to run, such as {@code SqliteFileSnapshotTest$Releases#method}; a class
+ * @param target the test to run, such as {@code SqliteFileContractTest$Releases#method}; a class
  *     outside the module's TCK package needs its full name. Null for mutants of the matrix
  * @param id the ID of the assertion that must fail; null for mutants of the matrix
  */

@@ -2,6 +2,9 @@ package io.stillpoint.tck.mutant;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -9,12 +12,13 @@ import java.nio.file.Path;
  * Reloads a module and its tests, substituting a mutant's compiled classes. The SPI, the TCK, JUnit
  * and the database drivers come from the parent loader.
  */
-public final class MutantLoader extends ClassLoader {
+public final class MutantLoader extends URLClassLoader {
   private final MutantModule module;
   private final Path classes;
 
-  MutantLoader(MutantModule module, Path classes) {
-    super(MutantLoader.class.getClassLoader());
+  MutantLoader(MutantModule module, Path classes) throws MalformedURLException {
+    // The TCK puts these URLs first on the class path of its child processes.
+    super(new URL[] {classes.toUri().toURL()}, MutantLoader.class.getClassLoader());
     this.module = module;
     this.classes = classes;
   }

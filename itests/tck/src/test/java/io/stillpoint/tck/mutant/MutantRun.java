@@ -4,13 +4,15 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.discovery.MethodSelector;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -90,17 +92,32 @@ final class MutantRun {
   }
 
   /** Finds the mutant's target test, which may be inherited. */
-  static MethodSelector target(Mutant mutant, ClassLoader loader) throws ClassNotFoundException {
+  static DiscoverySelector target(Mutant mutant, ClassLoader loader) throws ClassNotFoundException {
     String[] target = mutant.target().split("#", -1);
-    Class<?> test = loader.loadClass(mutant.module().qualify(target[0]));
+    String[] classes = target[0].split("\\$", -1);
+    Class<?> outer = loader.loadClass(mutant.module().qualify(classes[0]));
+    Class<?> test = classes.length == 1 ? outer : nested(outer, classes[1]);
     for (Class<?> type = test; type != null; type = type.getSuperclass()) {
       for (Method method : type.getDeclaredMethods()) {
         if (method.getName().equals(target[1])) {
-          return selectMethod(test, method);
+          return test == outer
+              ? selectMethod(test, method)
+              : DiscoverySelectors.selectNestedMethod(List.of(outer), test, method);
         }
       }
     }
     throw new AssertionError(mutant + " targets a missing test: " + mutant.target());
+  }
+
+  private static Class<?> nested(Class<?> outer, String name) throws ClassNotFoundException {
+    for (Class<?> type = outer; type != null; type = type.getSuperclass()) {
+      for (Class<?> nested : type.getDeclaredClasses()) {
+        if (nested.getSimpleName().equals(name)) {
+          return nested;
+        }
+      }
+    }
+    throw new ClassNotFoundException(outer.getName() + "$" + name);
   }
 
   private static Launcher launcher() {

@@ -46,6 +46,8 @@ class MutantsTest {
           "10",
           "stillpoint.tck.timeoutSeconds",
           "5",
+          "stillpoint.tck.sample",
+          "false",
           "stillpoint.rounds",
           "1",
           "stillpoint.workerKills",

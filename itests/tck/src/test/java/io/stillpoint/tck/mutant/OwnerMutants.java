@@ -5,7 +5,7 @@ import java.util.List;
 /** SQLite mutants that break file ownership and deferred table deletion. */
 final class OwnerMutants {
   private static final String DELETIONS = "SqliteFileContractTest$Deletions#";
-  private static final String OWNERS = "SqliteFileContractTest$Owners#";
+  private static final String OWNERS = "SqliteFileContractTest$Exclusive#";
 
   private OwnerMutants() {}
 

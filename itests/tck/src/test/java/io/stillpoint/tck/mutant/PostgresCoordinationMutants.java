@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Mutants that each remove one safeguard from PostgreSQL's metadata store. */
 final class PostgresCoordinationMutants {
-  private static final String TEST = "PostgresCoordinationTest$";
+  private static final String TEST = "PostgresContractTest$";
   private static final String ROW_LOCKING = "io.stillpoint.postgres.coordination.RowLockingTest#";
   private static final String EPOCHS = "io.stillpoint.postgres.database.EpochTest#";
   private static final String PROCESSES = "io.stillpoint.tck.process.ProcessesTest#";

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Mutants of PostgreSQL's snapshots and their interaction with deletes. */
 final class PostgresSnapshotMutants {
-  private static final String CONTRACT = "PostgresSnapshotTest$";
+  private static final String CONTRACT = "PostgresContractTest$";
   private static final String RELEASES = CONTRACT + "Releases#";
   private static final String MANY = "io.stillpoint.postgres.snapshot.ManyDeletesTest#";
   private static final String WAITS = "io.stillpoint.postgres.snapshot.DropWaitsTest#";
@@ -55,7 +55,7 @@ final class PostgresSnapshotMutants {
         offsetPages(
             Mutant.ofPostgres(
                     "OFFSET paging under READ COMMITTED",
-                    CONTRACT + "OneInstant#isolatesItemsFromLaterWrites",
+                    CONTRACT + "Isolation#isolatesItemsFromLaterWrites",
                     "CONF-1/version")
                 .edit(
                     "database/Session.java",

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** SQLite mutants that break snapshot isolation and pagination. */
 final class SnapshotMutants {
-  private static final String FILE = "SqliteFileSnapshotTest$";
+  private static final String FILE = "SqliteFileContractTest$";
   private static final String ISOLATION = FILE + "Isolation#isolatesItemsFromLaterWrites";
   private static final String ALTERED =
       FILE + "PausedOpens#staysConsistentWhenPausedAfterDefinition";

@@ -1,6 +1,8 @@
 package io.stillpoint.tck.postgres;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -67,12 +70,12 @@ final class PostgresUnderTest implements BackendUnderTest {
 
   @Override
   public Instance open() throws IOException {
-    return open(settings());
+    return open(settings(), database);
   }
 
   @Override
   public Optional<Instance> openWithDelayedDeletes(Duration delay) throws IOException {
-    return Optional.of(open(settings().withControlPlaneDelay(delay)));
+    return Optional.of(open(settings().withControlPlaneDelay(delay), database));
   }
 
   private List<String> databases() {
@@ -80,11 +83,17 @@ final class PostgresUnderTest implements BackendUnderTest {
   }
 
   private Settings settings() {
-    Settings shared = Settings.of("tck", TestServer.address(database), folder.resolve("mark"));
-    return catalog == null ? shared : shared.withCatalog(TestServer.address(catalog));
+    return settings(TestServer.port(), databases(), folder.resolve("mark"));
   }
 
-  private Instance open(Settings settings) throws IOException {
+  private static Settings settings(int port, List<String> databases, Path mark) {
+    Settings shared = Settings.of("tck", TestServer.address(port, databases.get(0)), mark);
+    return databases.size() == 1
+        ? shared
+        : shared.withCatalog(TestServer.address(port, databases.get(1)));
+  }
+
+  private static Instance open(Settings settings, String database) throws IOException {
     PostgresHooks hooks = new PostgresHooks(database);
     CompletableFuture<Void> serving = new CompletableFuture<>();
     PostgresInstance instance =
@@ -113,8 +122,22 @@ final class PostgresUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public boolean isDurable() {
-    return true;
+  public Map<String, ?> properties() {
+    return Map.of(
+        BackendProperties.BACKEND,
+        "postgres",
+        BackendProperties.UPDATE_MODE,
+        UpdateMode.OVERLAPPING.name(),
+        BackendProperties.DURABLE,
+        true);
+  }
+
+  @Override
+  public Opener opener() {
+    int port = TestServer.port();
+    List<String> names = databases();
+    String mark = folder.resolve("mark").toString();
+    return () -> open(settings(port, names, Path.of(mark)), names.get(0));
   }
 
   @Override

@@ -1,13 +1,15 @@
 package io.stillpoint.tck.sqlite;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -28,21 +30,14 @@ final class HeldCommitProcess {
     public BackendUnderTest backend() throws IOException {
       return SqliteUnderTest.file();
     }
+
+    @AfterEach
+    void observedEverything() {
+      assertEquals(List.of(), unobserved());
+    }
   }
 
   public static void main(String[] arguments) {
-    PrintStream stdout = System.out;
-    // Capture the contract's output, so that a "not observable" notice fails the parent test.
-    StringBuilder printed = new StringBuilder();
-    System.setOut(
-        new PrintStream(
-            new java.io.OutputStream() {
-              @Override
-              public void write(int b) {
-                printed.append((char) b);
-              }
-            },
-            true));
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create(
             LauncherConfig.builder()
@@ -55,12 +50,11 @@ final class HeldCommitProcess {
                 .build(),
             listener);
     TestExecutionSummary summary = listener.getSummary();
-    stdout.println(
+    System.out.println(
         summary.getTestsSucceededCount()
             + " passed, "
             + summary.getTotalFailureCount()
             + " failed"
-            + (printed.isEmpty() ? "" : "; " + printed)
             + summary.getFailures().stream()
                 .map(failure -> ": " + failure.getException().getMessage())
                 .collect(Collectors.joining()));

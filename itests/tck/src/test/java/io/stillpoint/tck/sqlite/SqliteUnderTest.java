@@ -1,12 +1,15 @@
 package io.stillpoint.tck.sqlite;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Folders;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotHooks;
@@ -15,11 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.sqlite.SQLiteJDBCLoader;
 
 /** Provides the TCK with a SQLite instance, in a temporary folder or in memory. */
@@ -106,8 +108,25 @@ final class SqliteUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public boolean isDurable() {
-    return folder != null;
+  public Map<String, ?> properties() {
+    return Map.of(
+        BackendProperties.BACKEND,
+        "sqlite",
+        BackendProperties.UPDATE_MODE,
+        UpdateMode.EXCLUSIVE.name(),
+        BackendProperties.DURABLE,
+        folder != null);
+  }
+
+  @Override
+  public Opener opener() {
+    String file = folder.resolve("tck.db").toString();
+    return () -> open(Settings.file("tck", Path.of(file)));
+  }
+
+  @Override
+  public Optional<Path> folder() {
+    return Optional.ofNullable(folder);
   }
 
   @Override
@@ -121,21 +140,9 @@ final class SqliteUnderTest implements BackendUnderTest {
   }
 
   @Override
-  public Optional<Contenders> contenders() {
-    return folder == null
-        ? Optional.empty()
-        : Optional.of(new SqliteContenders(folder.resolve("tck.db")));
-  }
-
-  @Override
   public void close() throws IOException {
-    if (folder == null) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    if (folder != null) {
+      Folders.delete(folder);
     }
   }
 

@@ -1,0 +1,43 @@
+package io.stillpoint.tck.harness;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+
+/**
+ * The names, rules and likely causes of failure of the contracts, from {@code rules.properties}.
+ */
+public final class Contracts {
+  private static final Properties TEXTS = new Properties();
+
+  static {
+    try (InputStream in = Contracts.class.getResourceAsStream("rules.properties")) {
+      TEXTS.load(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Contracts() {}
+
+  /** Returns whether {@code stillpoint.tck.sample} asks for a short run, which proves less. */
+  public static boolean isSample() {
+    return Boolean.getBoolean("stillpoint.tck.sample");
+  }
+
+  /** Returns the name of the contract that a test class extends, or "" if there is none. */
+  public static String name(Class<?> test) {
+    for (Class<?> each = test; each != null; each = each.getSuperclass()) {
+      if (each.getSimpleName().endsWith("Contract")) {
+        return each.getSimpleName();
+      }
+    }
+    return "";
+  }
+
+  /** Returns the text with the given key, or "" if there is none. */
+  public static String text(String key) {
+    return TEXTS.getProperty(key, "");
+  }
+}

@@ -1,0 +1,137 @@
+package io.stillpoint.tck.suite;
+
+import io.stillpoint.tck.coordination.FairDrainContract;
+import io.stillpoint.tck.coordination.IntentsContract;
+import io.stillpoint.tck.coordination.JobQueueContract;
+import io.stillpoint.tck.coordination.KeyValueContract;
+import io.stillpoint.tck.coordination.OwnershipContract;
+import io.stillpoint.tck.coordination.PublicationsContract;
+import io.stillpoint.tck.coordination.RecoveryContract;
+import io.stillpoint.tck.harness.BackendSource;
+import io.stillpoint.tck.snapshot.DescriptionContract;
+import io.stillpoint.tck.snapshot.HeldCommitContract;
+import io.stillpoint.tck.snapshot.InterruptionContract;
+import io.stillpoint.tck.snapshot.IsolationContract;
+import io.stillpoint.tck.snapshot.KeyOrderContract;
+import io.stillpoint.tck.snapshot.OpenErrorsContract;
+import io.stillpoint.tck.snapshot.PausedOpenContract;
+import io.stillpoint.tck.snapshot.ReleaseContract;
+import io.stillpoint.tck.snapshot.UnsupportedSnapshotsContract;
+import io.stillpoint.tck.storage.CatalogContract;
+import io.stillpoint.tck.storage.CommitContract;
+import io.stillpoint.tck.storage.ConcurrencyContract;
+import io.stillpoint.tck.storage.DeletionContract;
+import io.stillpoint.tck.storage.ExclusiveContract;
+import io.stillpoint.tck.storage.LifecycleContract;
+import io.stillpoint.tck.storage.LockContract;
+import io.stillpoint.tck.storage.RangeContract;
+import io.stillpoint.tck.storage.ReadContract;
+import io.stillpoint.tck.storage.WeakeningContract;
+import io.stillpoint.tck.suite.Needs.Feature;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The whole TCK. A vendor's test class extends this class and implements {@link #backend}.
+ *
+ * <p>The backend's {@linkplain BackendUnderTest#properties properties} and services select the
+ * contracts. The run ends with a report of what it proved and what it could not observe, on
+ * standard output and in {@code target/tck-CLASS.txt}. See docs/writing-a-backend/tck.md.
+ */
+@ExtendWith(TckRun.class)
+public abstract class BackendTck implements BackendSource {
+  @Nested
+  class Catalogs extends CatalogContract {}
+
+  @Nested
+  class Reads extends ReadContract {}
+
+  @Nested
+  class Ranges extends RangeContract {}
+
+  @Nested
+  class Commits extends CommitContract {}
+
+  @Nested
+  class Concurrent extends ConcurrencyContract {}
+
+  @Nested
+  class Weakenings extends WeakeningContract {}
+
+  @Nested
+  class Lifecycles extends LifecycleContract {}
+
+  @Nested
+  class Deletions extends DeletionContract {}
+
+  @Nested
+  class Locks extends LockContract {}
+
+  @Nested
+  @Needs({Feature.DURABLE, Feature.EXCLUSIVE})
+  class Exclusive extends ExclusiveContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class Isolation extends IsolationContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class PausedOpens extends PausedOpenContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class HeldCommits extends HeldCommitContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class Descriptions extends DescriptionContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class KeyOrder extends KeyOrderContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class OpenErrors extends OpenErrorsContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class Releases extends ReleaseContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class Interruptions extends InterruptionContract {}
+
+  @Nested
+  @Needs(Feature.NO_SNAPSHOTS)
+  class NoSnapshots extends UnsupportedSnapshotsContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class RevisionRows extends KeyValueContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class IntentRows extends IntentsContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class Jobs extends JobQueueContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class Owners extends OwnershipContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class Published extends PublicationsContract {}
+
+  @Nested
+  @Needs({Feature.COORDINATION, Feature.DURABLE})
+  class Recoveries extends RecoveryContract {}
+
+  @Nested
+  @Needs({Feature.COORDINATION, Feature.DURABLE, Feature.EXCLUSIVE})
+  class FairDrains extends FairDrainContract {}
+}

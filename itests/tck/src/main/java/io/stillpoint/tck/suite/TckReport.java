@@ -1,0 +1,68 @@
+package io.stillpoint.tck.suite;
+
+import io.stillpoint.tck.harness.Contracts;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** What a run of the TCK proved about a backend, and what it could not observe. Thread-safe. */
+final class TckReport {
+  /** The parts of the report, in order. */
+  enum Section {
+    PROVED("Proved, as far as these tests reach"),
+    NOT_APPLICABLE("Not applicable"),
+    NOT_OBSERVED("Not observed"),
+    FAILED("FAILED");
+
+    private final String title;
+
+    Section(String title) {
+      this.title = title;
+    }
+  }
+
+  private final String backend;
+
+  /** The details of each section, by contract. */
+  private final Map<Section, Map<String, Set<String>>> sections = new TreeMap<>();
+
+  TckReport(String backend) {
+    this.backend = backend;
+  }
+
+  /** Records a result. The detail of a passed test only tells it apart from the others. */
+  synchronized void add(Section section, String contract, String detail) {
+    sections
+        .computeIfAbsent(section, key -> new TreeMap<>())
+        .computeIfAbsent(contract, key -> new TreeSet<>())
+        .add(detail);
+  }
+
+  @Override
+  public synchronized String toString() {
+    Set<String> failed = sections.getOrDefault(Section.FAILED, Map.of()).keySet();
+    StringJoiner text = new StringJoiner("\n", "TCK report for " + backend + "\n", "\n");
+    sections.forEach(
+        (section, contracts) -> {
+          text.add(section.title + ":");
+          contracts.forEach(
+              (contract, details) -> {
+                if (section != Section.PROVED) {
+                  details.forEach(
+                      detail -> text.add("  " + contract + ": " + detail.replace("\n", "\n  ")));
+                } else if (!failed.contains(contract)) {
+                  text.add(
+                      "  %s (%d passed): %s"
+                          .formatted(contract, details.size(), Contracts.text(contract)));
+                }
+              });
+        });
+    text.add("Never tested: " + Contracts.text("untested"));
+    String sample =
+        Contracts.isSample() ? " This was a sample, which is likely to miss a race." : "";
+    return text.add((failed.isEmpty() ? "No test failed." : "FAILED: " + failed + ".") + sample)
+        .toString();
+  }
+}

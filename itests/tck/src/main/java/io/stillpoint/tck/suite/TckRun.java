@@ -1,0 +1,127 @@
+package io.stillpoint.tck.suite;
+
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.suite.Needs.Feature;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestWatcher;
+
+/** Selects the contracts that apply to a backend, and reports the results when all have run. */
+final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback {
+  /** The backend of one test class and its results so far. */
+  private record Run(Set<Feature> features, TckReport report) {}
+
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext test) {
+    if (test.getTestInstances().isEmpty() || contract(test).isEmpty()) {
+      return ConditionEvaluationResult.enabled("not a test of a contract");
+    }
+    Run run =
+        store(test).getOrComputeIfAbsent(tck(test).getClass(), key -> probe(tck(test)), Run.class);
+    Needs needs = test.getRequiredTestClass().getAnnotation(Needs.class);
+    for (Feature feature : needs == null ? new Feature[0] : needs.value()) {
+      if (!run.features().contains(feature)) {
+        run.report().add(TckReport.Section.NOT_APPLICABLE, contract(test), feature.absence);
+        return ConditionEvaluationResult.disabled("not applicable: " + feature.absence);
+      }
+    }
+    String name = contract(test) + "#" + test.getRequiredTestMethod().getName();
+    if (!Pattern.compile(System.getProperty("stillpoint.tck.only", "")).matcher(name).find()) {
+      return omit(test, "tests that stillpoint.tck.only excludes");
+    }
+    if (Contracts.isSample() && test.getTags().contains("processes")) {
+      return omit(test, "tests with child processes, which a sample omits");
+    }
+    return ConditionEvaluationResult.enabled("applies");
+  }
+
+  private static ConditionEvaluationResult omit(ExtensionContext test, String what) {
+    record(test, TckReport.Section.NOT_OBSERVED, what);
+    return ConditionEvaluationResult.disabled("not run: " + what);
+  }
+
+  private static Run probe(BackendTck tck) {
+    try (BackendUnderTest backend = tck.backend();
+        BackendUnderTest.Instance instance = backend.open()) {
+      Set<Feature> features =
+          EnumSet.of(
+              Feature.valueOf(backend.updateMode().name()),
+              backend.snapshotBehavior().supported() ? Feature.SNAPSHOTS : Feature.NO_SNAPSHOTS);
+      if (backend.isDurable()) {
+        features.add(Feature.DURABLE);
+      }
+      if (instance.coordination() != null) {
+        features.add(Feature.COORDINATION);
+      }
+      return new Run(features, new TckReport(backend.name()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void testSuccessful(ExtensionContext test) {
+    record(test, TckReport.Section.PROVED, test.getUniqueId());
+    if (test.getRequiredTestInstance() instanceof ContractTest passed) {
+      passed.unobserved().forEach(feature -> record(test, TckReport.Section.NOT_OBSERVED, feature));
+    }
+  }
+
+  @Override
+  public void testAborted(ExtensionContext test, Throwable cause) {
+    String reason = String.valueOf(cause.getMessage());
+    record(
+        test, TckReport.Section.NOT_OBSERVED, reason.replaceFirst(".*not (observable|run): ", ""));
+  }
+
+  @Override
+  public void testFailed(ExtensionContext test, Throwable cause) {
+    String message = Objects.toString(cause.getMessage(), cause.toString());
+    record(test, TckReport.Section.FAILED, test.getRequiredTestMethod().getName() + ": " + message);
+  }
+
+  private static void record(ExtensionContext test, TckReport.Section section, String detail) {
+    Run run = store(test).get(tck(test).getClass(), Run.class);
+    if (run != null && !contract(test).isEmpty()) {
+      run.report().add(section, contract(test), detail);
+    }
+  }
+
+  /** Also called for each nested class, which has no run of its own. */
+  @Override
+  public void afterAll(ExtensionContext tests) throws IOException {
+    Run run = store(tests).remove(tests.getRequiredTestClass(), Run.class);
+    if (run != null) {
+      System.out.println(run.report());
+      Path target = Path.of("target");
+      if (Files.isDirectory(target)) {
+        String name = "tck-" + tests.getRequiredTestClass().getSimpleName() + ".txt";
+        Files.writeString(target.resolve(name), run.report().toString());
+      }
+    }
+  }
+
+  private static BackendTck tck(ExtensionContext test) {
+    return test.getRequiredTestInstances().findInstance(BackendTck.class).orElseThrow();
+  }
+
+  private static String contract(ExtensionContext test) {
+    return Contracts.name(test.getRequiredTestClass());
+  }
+
+  private static ExtensionContext.Store store(ExtensionContext test) {
+    return test.getRoot().getStore(ExtensionContext.Namespace.create(TckRun.class));
+  }
+}
