@@ -39,6 +39,8 @@ function backendCard(instance) {
     facts([['Bundle', summary.bundle || format.UNKNOWN]]),
     details && facts([
       ...Object.entries(METERS).map(([label, view]) => [label, view(instance)]),
+      ...details.slotHolders.map((holder) => ['Holds a slot', holder]),
+      ...details.slotWaiters.map((waiter) => ['Waits for a slot', waiter]),
       ['Storage contract', details.contract],
       ['Durable', summary.durable ? 'Yes' : 'No, in memory'],
       ['Largest batch', `${format.count(details.maxBatchEntries)} entries, ${format.bytes(details.maxBatchBytes)}`],

@@ -1,17 +1,21 @@
 package io.stillpoint.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import aQute.bnd.differ.DiffPluginImpl;
 import aQute.bnd.osgi.Builder;
 import aQute.bnd.osgi.Domain;
 import aQute.bnd.osgi.Jar;
+import aQute.bnd.osgi.Processor;
 import aQute.bnd.service.diff.Diff;
 import aQute.bnd.version.Version;
 import io.stillpoint.api.backend.BackendProperties;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,8 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares the exported packages with the newest jar in itests/baseline. A changed SPI needs a new
- * contract version, so that an outdated backend is rejected at installation instead of failing
- * during a call.
+ * contract version, so that a backend that needs a later server is rejected at installation instead
+ * of failing during a call.
  */
 @Tag("RT-7")
 class ReleasedVersionTest {
@@ -52,7 +56,7 @@ class ReleasedVersionTest {
               .orElseThrow();
     }
     try (Jar jar = new Jar(released.toFile())) {
-      releasedVersion = versions(jar).iterator().next();
+      releasedVersion = Collections.max(versions(jar));
     }
   }
 
@@ -71,9 +75,11 @@ class ReleasedVersionTest {
     return jar;
   }
 
+  /** Returns the packages' versions, without the second exports for bundles of contract 1.0. */
   private static Set<Version> versions(Jar jar) throws Exception {
-    return Domain.domain(jar.getManifest()).getExportPackage().values().stream()
-        .map(attributes -> new Version(attributes.getVersion()))
+    return Domain.domain(jar.getManifest()).getExportPackage().entrySet().stream()
+        .filter(export -> !Processor.isDuplicate(export.getKey()))
+        .map(export -> new Version(export.getValue().getVersion()))
         .collect(Collectors.toSet());
   }
 
@@ -82,10 +88,11 @@ class ReleasedVersionTest {
     try (Jar before = new Jar(released.toFile())) {
       DiffPluginImpl differ = new DiffPluginImpl();
       Diff packages = differ.tree(jar).get("<api>").diff(differ.tree(before).get("<api>"));
-      // Nullness annotations do not affect binary compatibility.
+      // These annotations do not affect binary compatibility.
       Diff.Ignore compatible =
           diff ->
               diff.getName().startsWith("org.jspecify.")
+                  || diff.getName().startsWith("org.osgi.annotation.versioning.")
                   || RENAMED_PROPERTY.contains(diff.getName());
       return switch (packages.getDelta(compatible)) {
         case UNCHANGED, IGNORED -> releasedVersion;
@@ -110,6 +117,19 @@ class ReleasedVersionTest {
                   + ": CONTRACT_VERSION and each @Version must be "
                   + minimum
                   + " or higher");
+    }
+  }
+
+  /** For a provider type, bnd would narrow the vendor's imports and allow new abstract methods. */
+  @Test
+  void hasNoProviderTypes() throws Exception {
+    try (Jar jar = buildBundle()) {
+      for (String name : jar.getResources().keySet()) {
+        String content =
+            new String(
+                jar.getResource(name).openInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertFalse(content.contains("ProviderType"), name);
+      }
     }
   }
 

@@ -69,12 +69,16 @@ class BackendCommandsTest {
             OptionalLong.of(2),
             4,
             OptionalLong.empty(),
+            List.of("swap of Music"),
+            List.of("backfill of Cities"),
             Duration.ofMillis(250),
             gauges);
     TestShell shell = shell(Map.of("describe", details));
     shell.assertPrints(
         "backend:info pg", "Calls in flight: 3 of 64\nFree snapshot permits: 2 of 4\n");
     shell.assertPrints("backend:info pg", "Reason: No route to host.\n");
+    shell.assertPrints(
+        "backend:info pg", "Holds a slot: swap of Music\nWaits for a slot: backfill of Cities");
     shell.assertPrints("backend:info pg", "Log size: 8.0 KiB\nAge: 1.5 s");
     for (String json :
         List.of(

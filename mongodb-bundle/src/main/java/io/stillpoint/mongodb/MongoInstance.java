@@ -107,7 +107,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
         permits.total(),
         free,
         permits.total(),
-        free);
+        permits.total());
   }
 
   private TableSnapshot openSnapshot(String account, String table, Deadline deadline) {

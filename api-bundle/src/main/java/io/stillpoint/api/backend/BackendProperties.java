@@ -39,8 +39,8 @@ public final class BackendProperties {
   public static final String PERMITS = "stillpoint.permits";
 
   /**
-   * Integer: the maximum number of concurrent long-running operations, such as database copies
-   * (SNAP-8). Default: 0.
+   * Integer: the maximum number of restores, imports, swaps to this instance, index backfills and
+   * online copies that one server runs at once (SNAP-8). If absent or 0: 4.
    */
   public static final String SLOTS = "stillpoint.slots";
 
@@ -82,8 +82,18 @@ public final class BackendProperties {
   /** The {@link #CAPABILITY} attribute that names the factory PID of instance configurations. */
   public static final String CAPABILITY_PID = "pid";
 
-  /** The version of this SPI, shared by all of its packages (RT-7). */
-  public static final String CONTRACT_VERSION = "1.0";
+  /**
+   * The name to pass to {@code BundleContext.getDataFile} for a bundle's temporary files, such as
+   * unpacked native libraries. The bundle creates this folder. The server deletes it when the
+   * bundle has stopped or, after a crash, at its next start. Since 1.1.
+   */
+  public static final String TEMPORARY_FOLDER = "tmp";
+
+  /**
+   * The version of this SPI, shared by all of its packages (RT-7). A backend runs on every server
+   * with the same major version and the same or a higher minor version.
+   */
+  public static final String CONTRACT_VERSION = "1.1";
 
   private BackendProperties() {}
 }

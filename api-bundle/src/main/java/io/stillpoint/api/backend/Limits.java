@@ -8,8 +8,9 @@ package io.stillpoint.api.backend;
  * @param maxBatchBytes the maximum total size of the keys and values in a batch
  * @param permits the maximum number of open snapshots
  * @param freePermits the number of permits not in use
- * @param slots the maximum number of concurrent long-running operations, such as database copies
- * @param freeSlots the number of slots not in use
+ * @param slots the value of {@link BackendProperties#SLOTS}
+ * @param freeSlots {@code slots} minus the running online copies and, if the backend draws permits
+ *     and slots from one pool, the open snapshots. The engine counts its own jobs.
  */
 public record Limits(
     int maxBatchEntries,

@@ -1,7 +1,8 @@
 package io.stillpoint.api.coordination;
 
+import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The durable, linearizable stores in which servers keep metadata and coordinate work (COORD-1 to
@@ -14,7 +15,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * is one short transaction. Any call may throw {@code TransientException} (not applied), {@code
  * OutcomeUnknownException} (possibly applied) or {@code InternalException}.
  */
-@ProviderType
+@ConsumerType
 public interface CoordinationStore {
   /** Returns the compare-and-set key-value store (COORD-1). */
   VersionedKeyValueStore keyValues();
@@ -25,8 +26,15 @@ public interface CoordinationStore {
   /** Returns the background job queue (COORD-5). */
   JobQueue jobs();
 
-  /** Returns the store of resource owners and their actions (COORD-4). */
-  Ownership ownership();
+  /**
+   * Returns the store of resource owners and their actions (COORD-4). This facet is optional, and
+   * the engine does not use it.
+   *
+   * @throws UnsupportedException if the backend does not have the facet
+   */
+  default Ownership ownership() {
+    throw new UnsupportedException("This coordination store has no Ownership facet.");
+  }
 
   /** Returns the store of atomically published records (COORD-2). */
   Publications publications();

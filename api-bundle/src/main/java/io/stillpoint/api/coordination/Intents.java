@@ -3,10 +3,10 @@ package io.stillpoint.api.coordination;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** Records multi-step operations, allowing one active {@link Intent} per scope (COORD-3). */
-@ProviderType
+@ConsumerType
 public interface Intents {
   /**
    * Creates an active intent unless its key exists or its scope is busy. Safe to retry.

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A durable queue that leases each job to one worker at a time (COORD-5).
@@ -18,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>A job completes once, but its steps may run more than once. Each step must therefore be
  * idempotent or guarded by the fencing token.
  */
-@ProviderType
+@ConsumerType
 public interface JobQueue {
   /**
    * Adds a job. Safe to retry.

@@ -5,7 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Assigns each resource to one owner and keeps a fenced log of the owner's actions (COORD-4).
@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Callers choose owner names. With a unique name per attempt, a caller can resolve an unknown
  * outcome by comparing that name with {@link #current}.
  */
-@ProviderType
+@ConsumerType
 public interface Ownership {
   /** Returns the current owner's token, or empty if the resource has never been owned. */
   Optional<FencingToken> current(String resource, Deadline deadline);

@@ -4,14 +4,14 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Atomically publishes a multi-part record, such as a manifest, provided that the rows it was
  * derived from are unchanged (COORD-2). Publishing is one short transaction: callers finish slow
  * work such as writing files first, and publish only references to the results (COORD-8).
  */
-@ProviderType
+@ConsumerType
 public interface Publications {
   /** The maximum number of parts, and of sources, in a publication. */
   int MAX_PARTS = 1_000;

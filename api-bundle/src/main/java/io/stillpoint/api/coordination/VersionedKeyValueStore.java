@@ -4,13 +4,13 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A key-value store with compare-and-set updates (COORD-1). Each call is one transaction. After an
  * {@code OutcomeUnknownException}, read the row to find out whether the change was applied.
  */
-@ProviderType
+@ConsumerType
 public interface VersionedKeyValueStore {
   /** Returns the row with the given key. */
   Optional<VersionedRow> get(String collection, String key, Deadline deadline);

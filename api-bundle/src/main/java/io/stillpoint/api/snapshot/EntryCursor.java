@@ -2,7 +2,7 @@ package io.stillpoint.api.snapshot;
 
 import io.stillpoint.api.storage.Entry;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A blocking cursor over one space of a snapshot. Only {@link #close} is thread-safe.
@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>A cursor that ends early must throw, so that a truncated stream never looks complete (SNAP-3,
  * CONF-6).
  */
-@ProviderType
+@ConsumerType
 public interface EntryCursor extends AutoCloseable {
   /**
    * Returns the next entry, or null at the end. The first error ends the snapshot, and later calls

@@ -1,7 +1,7 @@
 package io.stillpoint.api.snapshot;
 
 import io.stillpoint.api.storage.Deadline;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Opens consistent, read-only views of single tables for exports and swaps. Register this service
@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Aborting or stopping the instance ends all open snapshots. See docs/operating/snapshots.md for
  * the resources that a snapshot holds.
  */
-@ProviderType
+@ConsumerType
 public interface SnapshotEngine {
   /**
    * Opens a snapshot of a table's catalog record and entries, all as of one instant (SNAP-1). The

@@ -1,13 +1,13 @@
 package io.stillpoint.api.snapshot;
 
 import io.stillpoint.api.storage.StoredTable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A read-only view of one table as of one instant. The caller that opened it must close it. A
  * snapshot may be used from any thread, but only one cursor may be open at a time.
  */
-@ProviderType
+@ConsumerType
 public interface TableSnapshot extends AutoCloseable {
   /** Returns the catalog record as of the snapshot, omitting any space whose storage is missing. */
   StoredTable table();

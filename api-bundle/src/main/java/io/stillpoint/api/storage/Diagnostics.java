@@ -1,13 +1,13 @@
 package io.stillpoint.api.storage;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Reports an instance's internal state to operators. A backend overrides only the methods that
  * apply to it. Client requests never use this facet. Implementations must be thread-safe.
  */
-@ProviderType
+@ConsumerType
 public interface Diagnostics {
   /** Reports nothing. */
   Diagnostics NONE = new Diagnostics() {};

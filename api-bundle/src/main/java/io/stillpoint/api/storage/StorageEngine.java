@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Stores the tables of one backend instance. A table consists of an opaque definition document and
@@ -35,7 +35,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Any method may fail with {@code TransientException}, including while the instance is
  * connecting, or with {@code InternalException}. Other errors are listed per method.
  */
-@ProviderType
+@ConsumerType
 public interface StorageEngine {
   /**
    * Permanently binds the instance to a cluster of servers, unless it is already bound.

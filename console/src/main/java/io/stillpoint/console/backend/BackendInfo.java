@@ -54,6 +54,9 @@ public final class BackendInfo extends ReadOnlyCommand {
             .field("Table state change delay", Formats.duration(details.controlPlaneDelay()));
     TextTable gauges = TextTable.fields();
     details.gauges().forEach(gauge -> gauges.field(gauge.description(), Formats.gauge(gauge)));
-    return TextTable.join(fields, gauges);
+    TextTable slots = TextTable.fields();
+    details.slotHolders().forEach(holder -> slots.field("Holds a slot", holder));
+    details.slotWaiters().forEach(waiter -> slots.field("Waits for a slot", waiter));
+    return TextTable.join(fields, slots, gauges);
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.examples.cities.CitiesTable;
@@ -52,6 +53,47 @@ class BaselineIT {
         TestTable.withHashKey(client, "new").put(Map.of("pk", TestTable.s("a")));
       }
     }
+  }
+
+  /** The jar is the template as it was built for contract 1.0, with its narrow import ranges. */
+  @Test
+  @Tag("RT-7")
+  void runsBundleOfFirstContractVersion(@TempDir Path data) throws Exception {
+    Path jar = BASELINE.resolve("0.1/example-backend.jar");
+    Files.copy(jar, Files.createDirectories(data.resolve("deploy")).resolve("example.jar"));
+    Map<String, List<String>> files =
+        Map.of(
+            "io.stillpoint.sqlite-local.cfg", List.of("instance=local", "path=data/local.db"),
+            "io.stillpoint.vendor-old.cfg", List.of("instance=old"),
+            "stillpoint.cfg", List.of("home=local", "default=old"));
+    try (ServerProcess server = ServerProcess.start(data, files);
+        DynamoDbClient client = SharedServer.client(server.endpoint())) {
+      server.awaitServing("old");
+      assertTrue(server.command("backend:info old --json").contains("\"contract\":\"1.0\""));
+      Path temporary = plantTemporaryFile(data);
+      server.command("backend:stop memory --discard");
+      assertFalse(Files.exists(temporary), "stopping deletes the bundle's temporary files");
+      server.command("backend:uninstall memory");
+      server.command("backend:install " + jar);
+      TestTable.withHashKey(client, "old").put(Map.of("pk", TestTable.s("a")));
+      server.command("backend:swap old --to local");
+      server.command("swap:status old --wait");
+      assertEquals(1, client.scan(scan -> scan.tableName("old")).count());
+    }
+  }
+
+  /** Leaves a file in the temporary folder of the example bundle, as its driver might. */
+  private static Path plantTemporaryFile(Path data) throws Exception {
+    try (Stream<Path> bundles = Files.list(data.resolve("cache/framework"))) {
+      for (Path bundle : bundles.filter(Files::isDirectory).toList()) {
+        Path info = bundle.resolve("bundle.info");
+        if (Files.exists(info) && Files.readString(info).contains("example")) {
+          Path folder = Files.createDirectories(bundle.resolve("data/tmp/native"));
+          return Files.createFile(folder.resolve("library.so"));
+        }
+      }
+    }
+    throw new AssertionError("the bundle is not in the framework's cache");
   }
 
   private static void assertHasSampleCities(CitiesTable cities) throws Exception {

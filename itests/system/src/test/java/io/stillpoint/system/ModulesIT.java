@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.tck.bundle.BundleContract;
 import io.stillpoint.vendor.MemoryStorage;
 import java.io.IOException;
@@ -58,17 +59,18 @@ class ModulesIT {
 
   @Test
   @Tag("RT-7")
-  void providersPinMinorVersionAndConsumersPinMajorVersion() throws Exception {
+  void bundlesAcceptLaterMinorVersions() throws Exception {
+    String range = "[" + BackendProperties.CONTRACT_VERSION + ",2)";
     for (String backend :
         List.of(
             "stillpoint-sqlite.jar",
             "stillpoint-postgres.jar",
             "stillpoint-mongodb.jar",
             "stillpoint-cassandra.jar")) {
-      assertEquals("[1.0,1.1)", importRange(backend, "io.stillpoint.api.storage"), backend);
-      assertEquals("[1.0,2)", importRange(backend, "io.stillpoint.api.bytes"), backend);
+      assertEquals(range, importRange(backend, "io.stillpoint.api.storage"), backend);
+      assertEquals(range, importRange(backend, "io.stillpoint.api.bytes"), backend);
     }
-    assertEquals("[1.0,2)", importRange("stillpoint-http.jar", "io.stillpoint.api.backend"));
+    assertEquals(range, importRange("stillpoint-http.jar", "io.stillpoint.api.backend"));
   }
 
   @Test

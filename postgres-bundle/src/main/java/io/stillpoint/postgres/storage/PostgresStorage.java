@@ -235,7 +235,12 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   public Limits limits() {
     int free = permits.free();
     return new Limits(
-        MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, permits.total(), free, permits.total(), free);
+        MAX_BATCH_ENTRIES,
+        MAX_BATCH_BYTES,
+        permits.total(),
+        free,
+        permits.total(),
+        permits.total());
   }
 
   @Override

@@ -52,7 +52,7 @@ final class Server {
     try {
       String home = DefaultFiles.home(folder.etc());
       ServerFramework framework =
-          ServerFramework.create(distribution, folder, frameworkProperties(folder));
+          ServerFramework.create(distribution, folder, frameworkProperties());
       onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));
       try {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
@@ -103,10 +103,7 @@ final class Server {
     return new LaunchException(e.status(), message.toString());
   }
 
-  private Map<String, String> frameworkProperties(DataFolder folder) {
-    // sqlite-jdbc unpacks its native library here. The system's temporary folder may be mounted
-    // noexec, and files there would be left behind after a kill.
-    System.setProperty("org.sqlite.tmpdir", folder.cache().toString());
+  private Map<String, String> frameworkProperties() {
     Map<String, String> settings = new HashMap<>();
     invocation
         .port()

@@ -1,10 +1,10 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.lifecycle.TemporaryFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
@@ -12,8 +12,6 @@ import org.sqlite.util.LibraryLoaderUtil;
 final class NativeLibrary {
   /** The system property naming the folder that the driver searches first. */
   private static final String FOLDER_PROPERTY = "org.sqlite.lib.path";
-
-  private static final String NAME_PROPERTY = "org.sqlite.lib.name";
 
   private static boolean loaded;
 
@@ -29,10 +27,12 @@ final class NativeLibrary {
     if (loaded) {
       return;
     }
-    String folder = System.getProperty("org.sqlite.tmpdir", System.getProperty("java.io.tmpdir"));
+    String folder = System.getProperty(FOLDER_PROPERTY, "a temporary folder");
     try {
       if (System.getProperty(FOLDER_PROPERTY) == null) {
-        loadUnpacked(Path.of(folder));
+        Path temporary = TemporaryFiles.createFolder(NativeLibrary.class);
+        folder = temporary.toString();
+        loadUnpacked(temporary);
       } else {
         SQLiteJDBCLoader.initialize();
       }
@@ -59,16 +59,14 @@ final class NativeLibrary {
    */
   private static void loadUnpacked(Path folder) throws Exception {
     String name = LibraryLoaderUtil.getNativeLibName();
-    Path file = Files.createTempFile(Files.createDirectories(folder), "sqlite-", "-" + name);
+    Path file = folder.resolve(name);
     try {
       unpack(LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name, file);
-      System.setProperty(FOLDER_PROPERTY, file.getParent().toString());
-      System.setProperty(NAME_PROPERTY, file.getFileName().toString());
+      System.setProperty(FOLDER_PROPERTY, folder.toString());
       SQLiteJDBCLoader.initialize();
     } finally {
       System.clearProperty(FOLDER_PROPERTY);
-      System.clearProperty(NAME_PROPERTY);
-      Files.deleteIfExists(file);
+      TemporaryFiles.deleteAll(folder);
     }
   }
 
@@ -77,7 +75,7 @@ final class NativeLibrary {
       if (in == null) {
         throw new IOException("the driver has no " + resource);
       }
-      Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(in, file);
     }
   }
 }

@@ -5,9 +5,11 @@ import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.tck.harness.ContractTest;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 
 /** Base class of the coordination contracts, with shortcuts to the stores of the open instance. */
 public abstract class CoordinationContractTest extends ContractTest {
@@ -18,8 +20,17 @@ public abstract class CoordinationContractTest extends ContractTest {
     return instance().coordination().jobs();
   }
 
+  /** Returns the optional facet, and skips the test if the backend does not have it. */
   final Ownership ownership() {
-    return instance().coordination().ownership();
+    return findOwnership().orElseGet(() -> Assumptions.abort("the Ownership facet is absent"));
+  }
+
+  final Optional<Ownership> findOwnership() {
+    try {
+      return Optional.of(instance().coordination().ownership());
+    } catch (UnsupportedException e) {
+      return Optional.empty();
+    }
   }
 
   final Publications publications() {

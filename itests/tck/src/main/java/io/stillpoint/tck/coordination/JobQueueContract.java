@@ -55,7 +55,9 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     for (int i = 0; i < 4; i++) {
       FencingToken token = requireClaim("w", ONE_HOUR).token();
       tokens.add(token);
-      instance().coordination().ownership().record(token, "effect", Bytes.EMPTY, defaultDeadline());
+      if (findOwnership().isPresent()) {
+        ownership().record(token, "effect", Bytes.EMPTY, defaultDeadline());
+      }
     }
     for (int i = 0; i < 3; i++) {
       assertTrue(jobs().complete(tokens.get(i), Bytes.EMPTY, defaultDeadline()));
@@ -79,15 +81,14 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   /** Returns whether a job exists, and asserts that its action exists exactly when the job does. */
   private boolean jobExists(String id) {
     boolean exists = jobs().find(id, defaultDeadline()).isPresent();
+    if (findOwnership().isEmpty()) {
+      return exists;
+    }
     requireEqual(
         "COORD-5/actions-forgotten",
         "a job's actions exist as long as the job does",
         exists ? 1 : 0,
-        instance()
-            .coordination()
-            .ownership()
-            .actions(FencingToken.Kind.JOB, id, 0, 10, defaultDeadline())
-            .size());
+        ownership().actions(FencingToken.Kind.JOB, id, 0, 10, defaultDeadline()).size());
     return exists;
   }
 

@@ -5,7 +5,6 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Epoch;
 import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.coordination.JobQueue;
-import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.error.TransientException;
@@ -58,11 +57,6 @@ final class MisconfiguredInstance implements BackendInstance, CoordinationStore 
 
   @Override
   public JobQueue jobs() {
-    throw new TransientException(message);
-  }
-
-  @Override
-  public Ownership ownership() {
     throw new TransientException(message);
   }
 

@@ -23,6 +23,8 @@ import java.util.OptionalLong;
  * @param freePermits the number of unused permits
  * @param slots the maximum number of concurrent long-running operations, such as online copies
  * @param freeSlots the number of unused slots
+ * @param slotHolders describes what holds each slot in use
+ * @param slotWaiters describes the jobs that wait for a slot, in the order of their turns
  * @param controlPlaneDelay the minimum time that creating, updating or deleting a table takes
  * @param gauges backend-specific measurements
  */
@@ -39,6 +41,8 @@ public record BackendDetails(
     OptionalLong freePermits,
     int slots,
     OptionalLong freeSlots,
+    List<String> slotHolders,
+    List<String> slotWaiters,
     Duration controlPlaneDelay,
     List<Gauge> gauges) {
   public BackendDetails {
@@ -46,6 +50,8 @@ public record BackendDetails(
     Objects.requireNonNull(contract, "contract");
     Objects.requireNonNull(updateMode, "updateMode");
     Objects.requireNonNull(controlPlaneDelay, "controlPlaneDelay");
+    slotHolders = List.copyOf(slotHolders);
+    slotWaiters = List.copyOf(slotWaiters);
     gauges = List.copyOf(gauges);
   }
 }

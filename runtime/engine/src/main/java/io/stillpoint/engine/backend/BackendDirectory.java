@@ -33,6 +33,7 @@ public final class BackendDirectory {
   private final InstanceAdmission admission;
   private final RequestSuspensions suspensions;
   private final BatchSizers batchSizers = new BatchSizers();
+  private final Slots slots = new Slots(this);
 
   /** Creates a directory whose instances serve only after {@link InstanceAdmission}. */
   @Activate
@@ -67,6 +68,10 @@ public final class BackendDirectory {
 
   public BatchSizers batchSizers() {
     return batchSizers;
+  }
+
+  public Slots slots() {
+    return slots;
   }
 
   public RequestSuspensions suspensions() {

@@ -20,14 +20,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Records the storage and coordination services of each instance as they are added, updated and
- * removed. A service built for another contract version is rejected. A service with a duplicate
- * name waits until the first is removed.
+ * removed. A service built for an unsupported contract version is rejected. A service with a
+ * duplicate name waits until the first is removed.
  *
  * <p>{@link BackendServiceTracker} calls this class under OSGi; tests and embedders call it
  * directly. Thread safe.
@@ -267,8 +268,15 @@ public final class BackendServices {
     }
   }
 
+  /** Accepts the server's contract version and its earlier minor versions (RT-7). */
+  private static boolean isSupported(String contract) {
+    String[] own = BackendProperties.CONTRACT_VERSION.split("\\.", 2);
+    return IntStream.rangeClosed(0, Integer.parseInt(own[1]))
+        .anyMatch(minor -> contract.equals(own[0] + "." + minor));
+  }
+
   private static @Nullable String contractMismatch(InstanceProperties declared) {
-    if (declared.contract().equals(BackendProperties.CONTRACT_VERSION)) {
+    if (isSupported(declared.contract())) {
       return null;
     }
     return "The backend '"

@@ -46,6 +46,8 @@ public record InstanceProperties(
   /** Leaves a paused write most of its five seconds. */
   static final long MAX_PAUSE_MILLIS = 2_000;
 
+  private static final int DEFAULT_SLOTS = 4;
+
   /** Default minimum duration of a table state transition (DROP-10). */
   public static final Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
 
@@ -65,6 +67,7 @@ public record InstanceProperties(
               + name
               + "'.");
     }
+    int slots = (int) number(properties, BackendProperties.SLOTS, 0);
     return new InstanceProperties(
         name,
         text(properties, BackendProperties.BACKEND, ""),
@@ -76,7 +79,7 @@ public record InstanceProperties(
         text(properties, BackendProperties.STATUS_REASON, ""),
         (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),
         (int) Math.max(0, number(properties, BackendProperties.PERMITS, 0)),
-        (int) Math.max(0, number(properties, BackendProperties.SLOTS, 0)),
+        slots > 0 ? slots : DEFAULT_SLOTS,
         choice(properties, BackendProperties.UPDATE_MODE, UpdateMode.EXCLUSIVE),
         Boolean.parseBoolean(text(properties, BackendProperties.DURABLE, "false")),
         Boolean.parseBoolean(text(properties, BackendProperties.NON_BLOCKING, "false")),

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.JobStatus.Phase;
 import io.stillpoint.engine.backup.files.ItemSource;
@@ -33,6 +34,7 @@ final class LoadHandler extends BackupJobHandler {
 
   private final ItemSources sources;
   private final JobSlots slots;
+  private final Slots.Slot instanceSlot;
   private final Countdown creationDeadline = context.backends().clock().after(CREATION_TIMEOUT);
   private @Nullable TableData target;
   private @Nullable ItemSource source;
@@ -52,6 +54,8 @@ final class LoadHandler extends BackupJobHandler {
     super(context, helpers, job);
     this.sources = sources;
     this.slots = slots;
+    instanceSlot =
+        context.backends().slots().forJob(() -> job.kind().label() + " of " + job.table().name());
   }
 
   @Override
@@ -89,6 +93,9 @@ final class LoadHandler extends BackupJobHandler {
     int limit = Math.max(1, context.properties(table.instance()).permits() / 2);
     if (!slots.tryAcquire(this, table.instance(), limit)) {
       return waitForTurn("Waiting for another restore or import.");
+    }
+    if (!instanceSlot.tryAcquire(table.instance())) {
+      return waitForTurn(Slots.waitReason(table.instance()));
     }
     context.onStep().accept(BackupStep.TABLE_CREATED);
     source = sources.open(job());
@@ -221,6 +228,7 @@ final class LoadHandler extends BackupJobHandler {
   @Override
   public void close() {
     slots.release(this);
+    instanceSlot.close();
     if (source != null) {
       source.close();
     }

@@ -20,6 +20,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests service registration, leasing, admission and draining. */
 @Tag("RT-1")
@@ -114,6 +116,16 @@ class BackendDirectoryTest {
       assertEquals(second.service.toString(), lease.service().toString());
     }
     assertEquals(1, second.aborted.getCount());
+  }
+
+  @ParameterizedTest
+  @Tag("RT-7")
+  @CsvSource({"1.0, true", "1.99, false", "2.0, false", "1, false", "x, false"})
+  void acceptsOnlyEarlierMinorVersions(String contract, boolean accepted) {
+    Map<String, Object> properties = properties("other");
+    properties.put(BackendProperties.CONTRACT, contract);
+    directory.services().addStorage(new Storage().service, properties);
+    assertEquals(accepted, !directory.instances().get(0).rejected());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.stillpoint.engine.backup.BackupServer.TABLE;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.impl.BackupMonitor;
+import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backup.snapshot.OpenSnapshot;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -25,10 +27,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.felix.hc.api.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Tests waiting, cancellation, failure and takeover of backup and restore jobs. */
 @Tag("BKP-3")
@@ -102,6 +106,26 @@ class BackupJobTest extends BackupFixture {
     awaitProblem("the only slot is taken: 1 snapshot");
     holder.close();
     server.expect(id, "COMPLETED");
+  }
+
+  @Test
+  @Tag("SNAP-8")
+  void restoreAndOnlineCopyNeedSlots() {
+    String id = server.backUp();
+    Slots slots = server.engine.backends.slots();
+    List<Slots.Slot> held = Stream.generate(() -> slots.forJob(() -> "test")).limit(4).toList();
+    held.forEach(slot -> slot.tryAcquire("local"));
+    pauseAt(BackupStep.BATCH_LOADED);
+    String restore = server.backups.restore(id, "Copy", null);
+    awaitProblem("Waiting for a slot of 'local'");
+    held.get(0).close();
+    awaitPaused();
+    server.directory.addCopies(backend.copies(), TestEngine.properties("local"));
+    Executable copy = () -> server.snapshots.copy("local", folder.resolve("copy"), bytes -> {});
+    assertContains("test, restore of Copy", assertThrows(AdminException.class, copy).getMessage());
+    resumed.complete(null);
+    server.expect(restore, "COMPLETED");
+    assertDoesNotThrow(copy);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.lifecycle.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -206,20 +206,11 @@ public final class DataFolder implements AutoCloseable {
     try {
       if (keepAlive != null) {
         keepAlive.close();
-        deleteAll(root);
+        TemporaryFiles.deleteAll(root);
       }
       lock.close();
     } catch (IOException e) {
       System.err.println("stillpoint: " + root + " could not be cleaned up: " + e.getMessage());
-    }
-  }
-
-  /** Deletes a folder recursively, without following symlinks. */
-  public static void deleteAll(Path folder) throws IOException {
-    try (Stream<Path> paths = Files.walk(folder)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
     }
   }
 }

@@ -5,11 +5,14 @@ import io.stillpoint.launcher.data.DiskSpaceCheck;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.BundleFile;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.lifecycle.TemporaryFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.osgi.framework.BundleEvent;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -35,23 +38,33 @@ final class FrameworkCache {
     Path cache = folder.cache().resolve("framework");
     Path discarded = folder.cache().resolve("framework.old");
     if (Files.exists(discarded)) {
-      DataFolder.deleteAll(discarded);
+      TemporaryFiles.deleteAll(discarded);
     }
     if (Files.exists(cache)) {
       if (cache.toFile().getUsableSpace() > 2 * needed
           && cache.toFile().renameTo(discarded.toFile())) {
         Threads.start("stillpoint-cache-cleanup", () -> delete(discarded));
       } else {
-        DataFolder.deleteAll(cache);
+        TemporaryFiles.deleteAll(cache);
       }
     }
     DiskSpaceCheck.require(folder.cache(), needed);
     return cache;
   }
 
+  /** Deletes the temporary folder of a bundle that has stopped, before it can start again. */
+  static void deleteTemporaryFiles(BundleEvent event) {
+    if (event.getType() == BundleEvent.STOPPED) {
+      File folder = event.getBundle().getDataFile(TemporaryFiles.FOLDER);
+      if (folder != null && folder.exists()) {
+        delete(folder.toPath());
+      }
+    }
+  }
+
   private static void delete(Path discarded) {
     try {
-      DataFolder.deleteAll(discarded);
+      TemporaryFiles.deleteAll(discarded);
     } catch (IOException | UncheckedIOException e) {
       LoggerFactory.getLogger(FrameworkCache.class)
           .warn("Cannot delete {}: {}", discarded, e.toString());

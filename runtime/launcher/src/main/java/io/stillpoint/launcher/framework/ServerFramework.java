@@ -22,6 +22,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
@@ -160,6 +161,7 @@ public final class ServerFramework {
       framework.init();
       BundleContext context = framework.getBundleContext();
       context.addBundleListener(monitor);
+      context.addBundleListener((SynchronousBundleListener) FrameworkCache::deleteTemporaryFiles);
       new OsgiLog(context).open();
       progress.publish(context);
       for (BundleFile file : bundles) {

@@ -28,8 +28,9 @@ public record ContractVersion(String version) {
       if (PluginJar.symbolicName(jar).equals(API)) {
         return Clause.parse(PluginJar.headers(jar).getValue("Export-Package")).stream()
             .map(exported -> exported.attributes().get("version"))
-            .map(version -> new ContractVersion(majorMinor(Version.parseVersion(version))))
-            .findFirst();
+            .map(Version::parseVersion)
+            .max(Version::compareTo)
+            .map(version -> new ContractVersion(majorMinor(version)));
       }
     }
     return Optional.empty();
@@ -38,11 +39,13 @@ public record ContractVersion(String version) {
   /** Returns an error message if the jar was built for an incompatible version. */
   public Optional<String> mismatch(PluginJar jar) {
     Version implemented = Version.parseVersion(version);
+    // The API bundle also exports this version; see its bnd.bnd.
+    Version first = new Version(implemented.getMajor(), 0, 0);
     return jar.imports().stream()
         .filter(clause -> clause.names().stream().anyMatch(ContractVersion::covers))
         .map(clause -> clause.attributes().get("version"))
         .flatMap(ContractVersion::range)
-        .filter(range -> !range.includes(implemented))
+        .filter(range -> !range.includes(implemented) && !range.includes(first))
         .map(
             range ->
                 "It was built for storage contract "

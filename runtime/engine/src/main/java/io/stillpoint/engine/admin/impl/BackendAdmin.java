@@ -83,6 +83,8 @@ public final class BackendAdmin implements Backends {
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot read the limits of '{}'", instance, e);
     }
+    List<String> holders = directory.slots().holders(instance);
+    int freeSlots = Math.max(0, properties.slots() - holders.size());
     return new BackendDetails(
         summary(state),
         properties.bundleId(),
@@ -95,7 +97,9 @@ public final class BackendAdmin implements Backends {
         properties.permits(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(limits.freePermits()),
         properties.slots(),
-        limits == null ? OptionalLong.empty() : OptionalLong.of(limits.freeSlots()),
+        limits == null ? OptionalLong.empty() : OptionalLong.of(freeSlots),
+        holders,
+        directory.slots().waiters(instance),
         properties.controlPlaneDelay(),
         gauges);
   }

@@ -3,6 +3,8 @@ package io.stillpoint.engine.admin.impl;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.UnsupportedException;
@@ -16,6 +18,7 @@ import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.MissingServiceException;
+import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backup.snapshot.ItemExport;
 import io.stillpoint.engine.backup.snapshot.OpenSnapshot;
@@ -173,8 +176,15 @@ public final class SnapshotAdmin implements Snapshots {
 
   private long runCopy(String instance, Path file, LongConsumer progress) {
     requireNewFile(file);
-    try {
-      return directory.copies(instance).copyTo(file, progress);
+    try (Slots.Slot slot = backends.slots().forCopy("online copy to " + file)) {
+      OnlineCopy copy = directory.copies(instance);
+      if (!slot.tryAcquire(instance)) {
+        throw new LimitExceededException(
+            "No slot is free. The holders are: "
+                + String.join(", ", backends.slots().holders(instance))
+                + ". Try again when one has finished.");
+      }
+      return copy.copyTo(file, progress);
     } catch (MissingServiceException e) {
       throw new AdminException(Throwables.message(e));
     } catch (StorageException | ServiceException e) {

@@ -3,7 +3,9 @@ package io.stillpoint.engine.backup.snapshot;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.DirectoryStore;
+import io.stillpoint.support.lifecycle.TemporaryFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the files that exports and database copies are writing, so that the next start can delete
- * their {@code .part} files after a crash. Best effort. Thread-safe.
+ * their {@code .part} files or folders after a crash. Best effort. Thread-safe.
  */
 public final class PartialFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PartialFiles.class);
@@ -65,10 +67,10 @@ public final class PartialFiles {
     String part = Pattern.quote(target.toString()) + "\\.[0-9a-f-]{36}\\.part(-journal)?";
     try (Stream<Path> siblings = Files.list(target.getParent())) {
       for (Path file : siblings.filter(sibling -> sibling.toString().matches(part)).toList()) {
-        Files.deleteIfExists(file);
+        TemporaryFiles.deleteAll(file);
         LOG.info("Deleted {}, which an interrupted command left behind", file);
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       LOG.warn("Cannot delete the partial files of {}: {}", target, e.toString());
     }
   }

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.JobHandler;
@@ -44,7 +45,12 @@ final class BackfillJobHandler implements JobHandler {
 
   private final IndexBackfill backfill;
 
+  private final Slots.Slot slot;
   private volatile boolean complete;
+  private volatile boolean awaitingSlot;
+
+  /** The table's name, or its ID until the name is known. */
+  private volatile String tableName;
 
   /** Identifies the index that a job backfills. */
   record Payload(String instance, TableId table, int space) {
@@ -81,6 +87,8 @@ final class BackfillJobHandler implements JobHandler {
     this.backends = backends;
     this.tables = tables;
     this.payload = payload;
+    tableName = payload.table().toString();
+    slot = backends.slots().forJob(() -> "backfill of " + status("").table());
 
     EntryKey from = null;
     long watermark = 0;
@@ -112,13 +120,15 @@ final class BackfillJobHandler implements JobHandler {
   /**
    * Returns the current progress. Thread-safe.
    *
-   * @param problem the last failure, or empty
+   * @param failure the last failure, or empty
    */
-  BackfillStatus status(String problem) {
+  BackfillStatus status(String failure) {
+    String problem =
+        failure.isEmpty() && awaitingSlot ? Slots.waitReason(payload.instance()) : failure;
     IndexBackfill.Names names = backfill.names();
     return new BackfillStatus(
         payload.instance(),
-        names == null ? payload.table().toString() : names.table(),
+        names == null ? tableName : names.table(),
         names == null ? "" : names.index(),
         backfill.itemsScanned(),
         !problem.isEmpty() ? "WAITING" : complete ? "ACTIVATING" : "BACKFILLING",
@@ -127,6 +137,10 @@ final class BackfillJobHandler implements JobHandler {
 
   @Override
   public Step step() {
+    if (!slot.tryAcquire(payload.instance())) {
+      return awaitSlot();
+    }
+    awaitingSlot = false;
     Bulkhead bulkhead = backends.bulkhead(payload.instance());
     if (!bulkhead.tryEnter()) {
       return new Step.Throttled(THROTTLE_DELAY);
@@ -146,6 +160,24 @@ final class BackfillJobHandler implements JobHandler {
     } finally {
       bulkhead.exit();
     }
+  }
+
+  private Step awaitSlot() {
+    if (!awaitingSlot) {
+      try (Lease<StorageEngine> lease = backends.lease(payload.instance())) {
+        lease
+            .service()
+            .describe(payload.table(), defaultDeadline())
+            .ifPresent(table -> tableName = table.name());
+      }
+      awaitingSlot = true;
+    }
+    return new Step.Queued(Slots.RETRY_DELAY);
+  }
+
+  @Override
+  public void close() {
+    slot.close();
   }
 
   /** Marks the index ACTIVE. If the definition changes concurrently, the next step retries. */

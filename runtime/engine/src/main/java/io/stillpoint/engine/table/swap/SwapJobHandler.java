@@ -3,11 +3,13 @@ package io.stillpoint.engine.table.swap;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.table.swap.SwapTransitions.Action;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Wait;
@@ -39,6 +41,8 @@ final class SwapJobHandler implements JobHandler {
   private final String key;
   private final Runnable onClose;
   private final Map<TableId, TableMover> movers = new HashMap<>();
+  private final Slots.Slot slot;
+  private volatile String tableName = "";
   private int blockedSteps;
   private int conflicts;
   private String waitReason = "";
@@ -55,6 +59,7 @@ final class SwapJobHandler implements JobHandler {
     this.context = context;
     this.key = key;
     this.onClose = onClose;
+    slot = context.backends().slots().forJob(() -> "swap of " + tableName);
   }
 
   @Override
@@ -93,7 +98,12 @@ final class SwapJobHandler implements JobHandler {
     routesExpired = null;
     TableMover mover = movers.computeIfAbsent(member.table(), table -> new TableMover());
     SwappedTable table = new SwappedTable(context, record, member);
-    boolean proceeds = mover.advance(table);
+    tableName = member.name();
+    Action action = mover.nextAction(table);
+    if (!TableMover.admit(table, action, slot)) {
+      return new Step.Queued(Slots.RETRY_DELAY);
+    }
+    boolean proceeds = mover.advance(table, action);
     waitReason = table.waitReason;
     if (waitReason.isEmpty()) {
       position =
@@ -134,6 +144,7 @@ final class SwapJobHandler implements JobHandler {
 
   @Override
   public void close() {
+    slot.close();
     onClose.run();
   }
 }

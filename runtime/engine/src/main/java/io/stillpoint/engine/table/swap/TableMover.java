@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,20 @@ final class TableMover {
   /** How long an action works before it saves a checkpoint. */
   private static final Duration SLICE = Duration.ofSeconds(1);
 
+  /**
+   * The actions that need a slot of the target. They include the start of capture, so that dirty
+   * keys do not pile up while a new swap waits. A cutover or an abort never waits for a slot.
+   */
+  private static final Set<Action> LOADING =
+      Set.of(
+          Action.START_CAPTURE,
+          Action.CREATE_TARGET,
+          Action.REUSE_TARGET,
+          Action.FENCE_TARGET,
+          Action.COPY,
+          Action.CATCH_UP,
+          Action.VERIFY);
+
   /** The target as this mover last left it, or null. The fields below apply only to that target. */
   private @Nullable LocatedTable owned;
 
@@ -49,10 +65,25 @@ final class TableMover {
   private @Nullable CatchUpPass pass;
   private @Nullable Cutover cutover;
 
-  /** Performs the next action and saves the result. Returns false if the swap must wait. */
-  boolean advance(SwappedTable table) {
+  Action nextAction(SwappedTable table) {
+    return table.nextAction(owned);
+  }
+
+  /** Takes or releases the slot as an action requires. Returns false if the swap must wait. */
+  static boolean admit(SwappedTable table, Action action, Slots.Slot slot) {
+    if (!LOADING.contains(action)) {
+      slot.close();
+    } else if (!slot.tryAcquire(table.targetInstance)) {
+      table.waitReason = Slots.waitReason(table.targetInstance);
+      table.save();
+      return false;
+    }
+    return true;
+  }
+
+  /** Performs an action and saves the result. Returns false if the swap must wait. */
+  boolean advance(SwappedTable table, Action action) {
     SwapContext context = table.context;
-    Action action = table.nextAction(owned);
     Deadline until = Deadline.after(SLICE);
     boolean throttling = false;
     switch (action) {
