@@ -7,6 +7,7 @@ module io.stillpoint.support {
   requires static org.apache.felix.framework;
   requires static org.jspecify;
 
+  exports io.stillpoint.support.audit;
   exports io.stillpoint.support.concurrent;
   exports io.stillpoint.support.config;
   exports io.stillpoint.support.coordination;

@@ -21,6 +21,7 @@ import io.stillpoint.console.backup.JobCancel;
 import io.stillpoint.console.backup.JobList;
 import io.stillpoint.console.backup.TableImport;
 import io.stillpoint.console.command.Complete;
+import io.stillpoint.console.command.ForeignCommandAuditor;
 import io.stillpoint.console.command.Help;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.felix.service.command.CommandProcessor;
+import org.apache.felix.service.command.CommandSessionListener;
 import org.apache.felix.service.command.Function;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -119,6 +121,9 @@ public final class GogoCommands {
     this.context = context;
     Shell shell = new Shell(COMMANDS, context, this::findService);
     registrations.add(context.registerService(Shell.class, shell, null));
+    registrations.add(
+        context.registerService(
+            CommandSessionListener.class, new ForeignCommandAuditor(shell), null));
     for (String name : shell.commandNames()) {
       // Gogo requires a scope, so "help" is registered as help:help.
       String[] parts = name.split(":", 2);

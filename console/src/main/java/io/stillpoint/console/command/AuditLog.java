@@ -1,40 +1,44 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.support.audit.AuditEvent.Result;
+import java.util.Objects;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import picocli.CommandLine.ParameterException;
+import java.util.regex.Pattern;
 
-/** Records operator actions from the shell and the web console (OPS-7). */
+/** Records the commands of the shell and the web console in the audit trail (OPS-10). */
 public final class AuditLog {
-  /** A dedicated logger, so that operators can route the audit trail separately. */
-  private static final Logger LOG = LoggerFactory.getLogger("stillpoint.audit");
+  /**
+   * Matches the value of an option that is named like a secret, and the user part of a URL.
+   * Commands take only references to secrets, but an operator may pass a literal by mistake.
+   */
+  private static final Pattern SECRET =
+      Pattern.compile(
+          "(?i)((?:(?<!\\S)--[\\w-]*(?:secret|password|token|credential)[\\w-]* |(?:secret|password|token|credential)[\\w-]*=))\\S+|(://)\\S+(?=@)");
 
   private AuditLog() {}
 
-  /**
-   * Runs an action and logs one line with its outcome.
-   *
-   * @param action the equivalent shell command, which must not contain a secret
-   */
-  public static <T> T run(String action, String user, Supplier<T> work) {
-    String outcome = "failed";
+  /** Runs a command, and records its start and its end. A crash leaves only the start. */
+  public static <T> T run(Actor actor, String command, String arguments, Supplier<T> work) {
+    record(actor, command, arguments, Result.STARTED, "");
     try {
       T result = work.get();
-      outcome = "done";
+      record(actor, command, arguments, Result.DONE, "");
       return result;
-    } catch (AdminException | CommandException | ParameterException e) {
-      outcome = "refused: " + e.getMessage();
+    } catch (RuntimeException | Error e) {
+      record(actor, command, arguments, Result.FAILED, Objects.toString(e.getMessage(), ""));
       throw e;
-    } finally {
-      record(action, outcome, user);
     }
   }
 
-  /** Logs an action that has already ended. */
-  public static void record(String action, String outcome, String user) {
-    LOG.info(
-        "{}", String.join(" | ", action, outcome, "by " + user).replaceAll("\\p{Cntrl}+", " "));
+  /** Records one event of a command. */
+  public static void record(
+      Actor actor, String command, String arguments, Result result, String detail) {
+    new AuditEvent(actor, command, mask(arguments), result).with("detail", mask(detail)).record();
+  }
+
+  static String mask(String text) {
+    return SECRET.matcher(text).replaceAll("$1$2***");
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.audit.Actor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,10 @@ public final class Shell {
     return Optional.ofNullable(USER.get()).orElse("the server");
   }
 
+  static Actor actor() {
+    return new Actor("shell", user(), "");
+  }
+
   /** Returns the names of all commands in alphabetical order. */
   public List<String> commandNames() {
     return List.copyOf(commands.keySet());
@@ -83,13 +88,18 @@ public final class Shell {
    * @throws CommandException if the arguments are invalid or the command fails
    */
   public String execute(String name, String... arguments) {
+    return executeAs(actor(), name, arguments);
+  }
+
+  /** Runs a command like {@link #execute}, and audits it under the given actor. */
+  public String executeAs(Actor actor, String name, String... arguments) {
     CommandLine parser = parser(name);
     try {
       rejectFlagValues(parser, arguments);
       if (parser.parseArgs(arguments).isUsageHelpRequested()) {
         return parser.getUsageMessage(Ansi.OFF);
       }
-      return executeAndAudit(parser.getCommand(), name + " " + String.join(" ", arguments));
+      return executeAndAudit(actor, parser.getCommand(), name, String.join(" ", arguments));
     } catch (ParameterException e) {
       CommandLine.Help help = parser.getHelp();
       throw CommandException.usageError(
@@ -108,12 +118,11 @@ public final class Shell {
     }
   }
 
-  private String executeAndAudit(ShellCommand command, String line) {
+  private String executeAndAudit(Actor actor, ShellCommand command, String name, String arguments) {
     try {
-      // The arguments are safe to log: no command accepts a secret.
       return command.isReadOnly()
           ? command.execute(this)
-          : AuditLog.run(line, user(), () -> command.execute(this));
+          : AuditLog.run(actor, name, arguments, () -> command.execute(this));
     } catch (AdminException e) {
       throw CommandException.failed(e.getMessage());
     }

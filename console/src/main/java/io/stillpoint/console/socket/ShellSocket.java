@@ -1,6 +1,8 @@
 package io.stillpoint.console.socket;
 
 import io.stillpoint.console.GogoCommands;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
@@ -100,6 +102,8 @@ public final class ShellSocket {
     if (!authorizer.allows(channel)) {
       rejection = "Permission denied: only the server's user and root can use the shell.";
       LOG.warn("Rejected a shell connection from an unauthorized user");
+      Actor peer = new Actor("shell", PeerAuthorizer.userName(channel), "");
+      new AuditEvent(peer, "connect", "", AuditEvent.Result.DENIED).record();
     } else if (connections.size() >= MAX_CONNECTIONS) {
       rejection =
           MAX_CONNECTIONS

@@ -2,7 +2,6 @@ package io.stillpoint.console.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.health.CheckResult;
@@ -12,6 +11,9 @@ import io.stillpoint.console.metrics.PrometheusFormat;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.support.audit.AuditEvent.Result;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ final class Router implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
   private static final String API = "/api/";
   private static final String SWAPS = "/api/swaps/";
+  private static final int MAX_AUDITED_PATH = 64;
 
   private final Shell shell;
   private final Sessions sessions;
@@ -51,6 +54,9 @@ final class Router implements HttpHandler {
         default -> throw new HttpException(501, "Only GET, HEAD and POST are supported.");
       }
     } catch (HttpException e) {
+      if (e.status() == 401 || e.status() == 403) {
+        auditDenial(exchange, e);
+      }
       exchange.sendError(e.status(), e.getMessage());
     } catch (AdminException | CommandException e) {
       exchange.sendError(exchange.method().equals("POST") ? 409 : 503, e.getMessage());
@@ -60,6 +66,18 @@ final class Router implements HttpHandler {
     } finally {
       raw.close();
     }
+  }
+
+  private void auditDenial(WebExchange exchange, HttpException denial) {
+    String path = exchange.path();
+    new AuditEvent(
+            operator(access.user(exchange).orElse(""), exchange),
+            exchange.method(),
+            path.substring(0, Math.min(path.length(), MAX_AUDITED_PATH)),
+            Result.DENIED)
+        .with("error", denial.status() == 401 ? "Unauthorized" : "Forbidden")
+        .with("detail", denial.getMessage())
+        .record();
   }
 
   private void get(WebExchange exchange) throws IOException {
@@ -115,10 +133,10 @@ final class Router implements HttpHandler {
       signIn(exchange);
       return;
     }
-    String operator = operator(access.requireUser(exchange), exchange);
+    Actor operator = operator(access.requireUser(exchange), exchange);
     if (path.equals("/api/sign-out")) {
       sessions.signOut(exchange.bearerToken());
-      AuditLog.record("sign out", "done", operator);
+      new AuditEvent(operator, "sign-out", "", Result.DONE).record();
       exchange.sendJson(200, Map.of());
     } else if (path.startsWith(SWAPS)) {
       exchange.sendJson(
@@ -134,16 +152,14 @@ final class Router implements HttpHandler {
     Optional<Sessions.Session> session =
         sessions.signIn(exchange.readJson().path("token").asText().strip());
     if (session.isEmpty()) {
-      // Unlike the audit log, this log is rate limited, and the client is anonymous.
-      LOG.info("Rejected a web console sign-in from {}", exchange.clientAddress());
       throw new HttpException(
           401, "This token is wrong, expired or already used. Run console:token again.");
     }
-    AuditLog.record("sign in", "done", operator(session.get().user(), exchange));
+    new AuditEvent(operator(session.get().user(), exchange), "sign-in", "", Result.DONE).record();
     exchange.sendJson(200, session.get());
   }
 
-  private static String operator(String user, WebExchange exchange) {
-    return user + " in the web console from " + exchange.clientAddress();
+  private static Actor operator(String user, WebExchange exchange) {
+    return new Actor("console", user, exchange.clientAddress());
   }
 }

@@ -6,6 +6,7 @@ import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.swap.BatchLimitWarning;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.support.audit.Actor;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class SwapRequest {
   private final Shell shell;
-  private final String operator;
+  private final Actor operator;
   private final String account;
   private final List<String> tables;
   private final String target;
@@ -28,14 +29,14 @@ final class SwapRequest {
    * Reads {@code account} and {@code tables} from the body, and for a new swap {@code target} and
    * {@code allowVolatile}.
    */
-  SwapRequest(Shell shell, JsonNode body, String operator) {
+  SwapRequest(Shell shell, JsonNode body, Actor operator) {
     this.shell = shell;
     this.operator = operator;
     account = body.path("account").asText();
     tables = body.path("tables").valueStream().map(JsonNode::asText).distinct().toList();
     target = body.path("target").asText();
     allowVolatile = body.path("allowVolatile").booleanValue();
-    // The names go into the audit log, so they must not contain its separators.
+    // The names form a command line in the audit trail, so they must not look like several.
     if (tables.isEmpty()
         || !Stream.concat(Stream.of(account, target), tables.stream())
             .allMatch(name -> name.matches("[\\w.-]{0,255}"))) {
@@ -68,8 +69,6 @@ final class SwapRequest {
 
   private Object audit(String command, String options, Supplier<Object> work) {
     return AuditLog.run(
-        command + " " + String.join(" ", tables) + options + " --account " + account,
-        operator,
-        work);
+        operator, command, String.join(" ", tables) + options + " --account " + account, work);
   }
 }

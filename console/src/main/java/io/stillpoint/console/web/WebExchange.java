@@ -3,6 +3,7 @@ package io.stillpoint.console.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.stillpoint.console.output.Json;
+import io.stillpoint.support.audit.Actor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -57,7 +58,8 @@ final class WebExchange {
   }
 
   String clientAddress() {
-    return exchange.getRemoteAddress().getAddress().getHostAddress();
+    return Actor.address(
+        exchange.getRemoteAddress().getAddress().getHostAddress(), header("X-Forwarded-For"));
   }
 
   String localAddress() {

@@ -224,6 +224,8 @@ class AdminIT {
     String token = admin.newToken();
     String first = bearer(signIn(token));
     assertEquals(401, signIn(token).statusCode(), "a token works once");
+    assertContains(LOG, "address=127.0.0.1, action=sign-in, result=done");
+    assertContains(LOG, "address=127.0.0.1, action=POST, resource=/api/sign-in, result=denied");
     assertEquals(200, admin.post("/api/sign-out", "", AUTHORIZATION, first).statusCode());
     assertEquals(401, admin.post("/api/swaps/start", SWAP, AUTHORIZATION, first).statusCode());
     String second = bearer(signIn(admin.newToken()));
@@ -252,10 +254,11 @@ class AdminIT {
             "swap:finish Moved")) {
       assertContains(
           LOG,
-          command
-              + " --account 000000000000 | done | by the server in the web console from 127.0.0.1");
+          "source=console, user=the server, address=127.0.0.1, action="
+              + command.replaceFirst(" ", ", resource=")
+              + " --account 000000000000, result=done");
     }
-    assertContains(LOG, "swap:abort Moved --account 000000000000 | refused: ");
+    assertContains(LOG, "swap:abort, resource=Moved --account 000000000000, result=failed");
   }
 
   @Test

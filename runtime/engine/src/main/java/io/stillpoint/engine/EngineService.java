@@ -67,7 +67,10 @@ public final class EngineService implements RequestHandler, RequestStatistics {
       @Reference SettingsSource settings) {
     ClassPreloader.load();
     this.registry = registry;
-    recorder = new RequestRecorder(() -> settings.current().slowRequest());
+    recorder =
+        new RequestRecorder(
+            () -> settings.current().slowRequest(),
+            new RequestAuditor(authenticator, () -> settings.current().auditData()));
     this.authenticator = authenticator;
     registrations = tables.registrations();
     engine =

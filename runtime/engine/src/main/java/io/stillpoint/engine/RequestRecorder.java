@@ -7,6 +7,7 @@ import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
 import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts completed requests and logs the slow ones (OPS-7). Thread-safe. */
+/** Counts and audits completed requests, and logs the slow ones (OPS-7). Thread-safe. */
 final class RequestRecorder implements RequestListener, RequestStatistics {
   /** Outside the engine's logger hierarchy, so that it has its own rate limit. */
   private static final Logger SLOW_LOG = LoggerFactory.getLogger("io.stillpoint.slow");
@@ -33,23 +34,27 @@ final class RequestRecorder implements RequestListener, RequestStatistics {
       BUCKET_BOUNDS.stream().mapToLong(seconds -> Math.round(seconds * NANOS_PER_SECOND)).toArray();
 
   private final Supplier<Duration> slowThreshold;
+  private final RequestAuditor auditor;
   private final Map<String, Map<String, Series>> byInstanceAndOperation = new ConcurrentHashMap<>();
 
   /** Creates a recorder whose slow-request log is off while the threshold is zero. */
-  RequestRecorder(Supplier<Duration> slowThreshold) {
+  RequestRecorder(Supplier<Duration> slowThreshold, RequestAuditor auditor) {
+    this.auditor = auditor;
     this.slowThreshold = slowThreshold;
   }
 
   @Override
   public void record(
       Request request,
+      Json.@Nullable Obj body,
       @Nullable Call call,
       String instance,
       @Nullable ErrorType error,
       long nanos) {
     // Clients choose the name, so only known names may create a series.
-    String operation =
-        ApiOperation.find(request.operation()) == null ? "Unknown" : request.operation();
+    ApiOperation known = ApiOperation.find(request.operation());
+    String operation = known == null ? "Unknown" : request.operation();
+    auditor.record(request, known, body, call, error);
     seriesOf(instance, operation).add(error, nanos);
     long threshold = slowThreshold.get().toNanos();
     if (threshold > 0 && nanos >= threshold) {

@@ -50,6 +50,7 @@ final class Server {
     ServerLog log = ServerLog.start(folder.log(), terminal, invocation.monitoring().logsJson());
     ShutdownHook onSignal = null;
     try {
+      log.startAudit(DefaultFiles.settings(folder.etc()));
       String home = DefaultFiles.home(folder.etc());
       ServerFramework framework =
           ServerFramework.create(distribution, folder, frameworkProperties());

@@ -90,14 +90,13 @@ class OperatorIT {
     assertShows(started, ".*\"backend\":\"sqlite\",\"serving\":\\[\"local\"\\].*");
     assertShows(started, "Calls in flight: +\\d+ of 64");
     assertShows(started, "instances +OK +local: SERVING");
-    List<String> log = Files.readAllLines(folder.resolve("d/log/stillpoint.log"));
+    String log = Files.readString(folder.resolve("d/log/audit.log")).replace('"', '\'');
     for (String audited :
         List.of(
-            "backend:stop sqlite | refused: Cannot stop",
-            "backend:stop sqlite --yes | done",
-            "backend:start sqlite | done")) {
-      assertTrue(
-          log.stream().anyMatch(line -> line.contains("stillpoint.audit: " + audited)), audited);
+            "'backend:stop','resource':'sqlite','result':'failed','detail':'Cannot stop",
+            "'backend:stop','resource':'sqlite --yes','result':'done'",
+            "'backend:start','resource':'sqlite','result':'done'")) {
+      assertTrue(log.contains(audited), log);
     }
   }
 

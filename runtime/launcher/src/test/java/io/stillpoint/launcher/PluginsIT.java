@@ -77,14 +77,11 @@ class PluginsIT {
         SQLITE + " 0.1.7 is already installed with identical content. Nothing was changed.",
         again.err().get(0));
     assertTrue(
-        Files.readAllLines(folder.resolve("d/log/stillpoint.log")).stream()
-            .anyMatch(
-                line ->
-                    line.contains(
-                        "stillpoint.audit: backend:update "
-                            + jar
-                            + " | done | by "
-                            + System.getProperty("user.name"))));
+        Files.readString(folder.resolve("d/log/audit.log"))
+            .contains(
+                "'user':'%s','action':'backend:update','resource':'%s','result':'done'"
+                    .replace('\'', '"')
+                    .formatted(System.getProperty("user.name"), jar)));
     stop();
     serve();
     assertShows(shell(0, "backend:info local"), "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");

@@ -8,13 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.system.Waits;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,6 +96,72 @@ class SecurityIT {
                       }
                       assertRequiresRole(sample, request);
                     }));
+  }
+
+  /** Waits for a line of the audit trail that has all the given fields. */
+  private static void awaitAudited(String file, String... fields) {
+    Waits.until(
+        file + " has " + List.of(fields),
+        () ->
+            auditTrail(file).lines().anyMatch(line -> Stream.of(fields).allMatch(line::contains)));
+  }
+
+  private static String auditTrail(String file) {
+    try {
+      return Files.readString(data.resolve("log/" + file)).replace("\"", "");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Runs first, because the other tests are a flood. */
+  @Test
+  @Order(0)
+  @Tag("OPS-10")
+  void auditsChangesDenialsAndSelectedDataRequests() throws Exception {
+    String put = "{'TableName':'public','Item':{'k':{'N':'31415926'},'v':{'S':'private'}}}";
+    ApiRequest delete = server.request("DeleteTable", "{'TableName':'hidden'}");
+    String secret = key("owner").secretAccessKey();
+    delete.signed(key("owner")).send();
+    delete.signed(key("read-only")).withHeader("X-Forwarded-For", "a, 192.0.2.7").send();
+    delete.signed(AwsCredentialsIdentity.create(key("admin").accessKeyId(), "wrong")).send();
+    delete.signed(AwsCredentialsIdentity.create(secret.replace('/', 'x'), "mixed up")).send();
+    delete.signed(key("revoked")).send();
+    server.request("PutItem", put).signed(key("read-only")).send();
+    server.asOwner("DeleteBackup", "{'BackupArn':'$ARN/backup/01700000000000-0123abcd'}");
+    server.asOwner("PutItem", put);
+    server.process.command("exec", "scr:list");
+    for (String fields :
+        List.of(
+            "source:api,user:owner,address:127.0.0.1,action:CreateTable,resource:public,result:done",
+            "action:CreateTable,resource:hidden|DeletionProtectionEnabled=true",
+            "user:owner|DeleteTable,resource:hidden,result:failed,error:ValidationException",
+            "user:read-only,address:127.0.0.1 for 192.0.2.7|resource:hidden,result:denied",
+            "result:denied,error:InvalidSignatureException,claimedKey:admin",
+            "claimedKey:(not a key ID)",
+            "claimedKey:" + key("revoked").accessKeyId(),
+            "user:read-only|PutItem,resource:public,result:denied,error:AccessDeniedException",
+            "action:DeleteBackup|table/hidden/backup/01700000000000-0123abcd",
+            "source:shell|action:key:revoke,resource:revoked,result:done",
+            "source:shell|action:scr:list,result:done")) {
+      awaitAudited("audit.log", fields.split("\\|", -1));
+    }
+    assertEquals("", auditTrail("audit-data.log"));
+
+    Files.writeString(
+        data.resolve("etc/stillpoint.cfg"), "auditData=writes\n", StandardOpenOption.APPEND);
+    awaitAudited("audit.log", "etc/stillpoint.cfg,result:done,detail:Changed keys: auditData}");
+    Waits.until(
+        "writes are audited",
+        () -> server.asOwner("PutItem", put) != null && !auditTrail("audit-data.log").isEmpty());
+    for (String verb : List.of("SELECT *", "DELETE")) {
+      server.asOwner(
+          "ExecuteStatement", "{'Statement':'" + verb + " FROM public WHERE k=31415926'}");
+    }
+    awaitAudited("audit-data.log", "user:owner", "action:PutItem,resource:public,result:done");
+    String trail = auditTrail("audit.log") + auditTrail("audit-data.log");
+    assertEquals(1, trail.lines().filter(line -> line.contains("ExecuteStatement")).count());
+    assertFalse(trail.contains("31415926") || trail.contains("private"), trail);
   }
 
   private static void assertAuthenticates(ApiRequest request) {
@@ -311,8 +380,8 @@ class SecurityIT {
       }
     }
     String log = outputs.get("log/stillpoint.log");
-    assertTrue(
-        log.contains("key:create") && log.contains("Slow request") && log.contains("literal"), log);
+    assertTrue(log.contains("Slow request") && log.contains("literal"), log);
+    assertTrue(outputs.get("log/audit.log").contains("key:create"));
     Stream.concat(
             Stream.of(PLANTED),
             server.keys.values().stream().map(AwsCredentialsIdentity::secretAccessKey))

@@ -10,14 +10,21 @@ import org.jspecify.annotations.Nullable;
  * @param host the HTTP Host header: the name or address, and optional port, by which the client
  *     reached this server
  * @param grant the permissions of the key that signed the request; null if it is not authenticated
+ * @param address where the request came from, for the audit trail; empty if that is unknown
  */
-public record Caller(String account, String host, @Nullable Grant grant) {
+public record Caller(String account, String host, @Nullable Grant grant, String address) {
   /** The account of all requests when no access keys are configured (DDB-10). */
   public static final String DEFAULT_ACCOUNT = "000000000000";
 
   public Caller {
     Objects.requireNonNull(account, "account");
     Objects.requireNonNull(host, "host");
+    Objects.requireNonNull(address, "address");
+  }
+
+  /** Creates a caller without an address. */
+  public Caller(String account, String host, @Nullable Grant grant) {
+    this(account, host, grant, "");
   }
 
   /** Creates a caller that is not authenticated. */

@@ -12,6 +12,7 @@ import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.config.Limits;
 import io.stillpoint.http.protocol.DirectResponse;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -40,6 +41,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private ChannelHandlerContext ctx;
   private PipelinedResponseQueue responses;
 
+  /** The client's IP address. */
+  private String peer;
+
   /** Decoded HTTP messages that arrived after the pipelining limit was reached. */
   private final ArrayDeque<Object> deferred = new ArrayDeque<>();
 
@@ -60,6 +64,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     ctx = context;
+    peer =
+        context.channel().remoteAddress() instanceof InetSocketAddress remote
+            ? remote.getAddress().getHostAddress()
+            : "";
     responses = new PipelinedResponseQueue(context, loop, server.budget(), timeouts);
     loop.add(this);
   }
@@ -141,7 +149,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private InboundRequest newRequest(long now) {
-    return new InboundRequest(new Exchange(this, loop.ids.next(), now), server);
+    return new InboundRequest(new Exchange(this, loop.ids.next(), now), server, peer);
   }
 
   /** Queues the completed request, then responds directly or dispatches it to the engine. */

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.AsciiString;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
@@ -14,6 +15,8 @@ import io.stillpoint.http.protocol.Cors;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.http.protocol.RequestHead;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
 
 /**
  * Assembles one request from its headers and body chunks.
@@ -23,12 +26,15 @@ import io.stillpoint.http.protocol.RequestHead;
  * Confined to the connection's event loop.
  */
 final class InboundRequest {
+  private static final AsciiString FORWARDED_FOR = AsciiString.cached("x-forwarded-for");
+
   private final Exchange exchange;
   private final HttpServer server;
   private final Limits limits;
   private DirectResponse directResponse;
   private String operation;
   private String host;
+  private String address;
   private HttpEnvelope envelope;
   private BodyBuffer body = new BodyBuffer();
   private long contentLength;
@@ -36,7 +42,8 @@ final class InboundRequest {
   private boolean continueDue;
   private boolean complete;
 
-  InboundRequest(Exchange exchange, HttpServer server) {
+  InboundRequest(Exchange exchange, HttpServer server, String peer) {
+    address = peer;
     this.exchange = exchange;
     this.server = server;
     this.limits = server.settings().limits();
@@ -49,11 +56,12 @@ final class InboundRequest {
     }
     exchange.keepAlive = HttpUtil.isKeepAlive(request);
     exchange.type = MediaType.of(request.headers().get("content-type"));
+    address = Actor.address(address, request.headers().get(FORWARDED_FOR));
     Cors cors = new Cors(server.settings().corsOrigins());
     exchange.extraHeaders = cors.responseHeaders(request);
     directResponse = cors.preflight(request);
     if (directResponse == null) {
-      directResponse = RequestHead.check(request, server::allowsHost, server::health);
+      directResponse = RequestHead.check(request, this::checkHost, server::health);
     }
     contentLength = HttpUtil.getContentLength(request, -1L);
     if (directResponse == null && contentLength > limits.maxBodyBytes()) {
@@ -76,6 +84,16 @@ final class InboundRequest {
     } else {
       continueDue = expectsContinue;
     }
+  }
+
+  private boolean checkHost(String name) {
+    boolean allowed = server.allowsHost(name);
+    if (!allowed) {
+      new AuditEvent(new Actor("api", "", address), "Unknown", "", AuditEvent.Result.DENIED)
+          .with("error", "UnknownHost")
+          .record();
+    }
+    return allowed;
   }
 
   void onContent(HttpContent content) {
@@ -164,7 +182,11 @@ final class InboundRequest {
   /** Builds the engine's request. */
   Request request() {
     Caller caller =
-        new Caller(Caller.DEFAULT_ACCOUNT, host == null ? server.address().getAuthority() : host);
+        new Caller(
+            Caller.DEFAULT_ACCOUNT,
+            host == null ? server.address().getAuthority() : host,
+            null,
+            address);
     return new Request(caller, operation, body.bytes(), exchange.id(), envelope);
   }
 

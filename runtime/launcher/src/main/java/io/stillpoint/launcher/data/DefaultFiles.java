@@ -117,20 +117,25 @@ public final class DefaultFiles {
     Files.writeString(file, text);
   }
 
+  /** Returns the {@code home} of the {@link #settings}, by default {@value #DEFAULT_HOME}. */
+  public static String home(Path etc) throws LaunchException {
+    return settings(etc).getOrDefault("home", DEFAULT_HOME);
+  }
+
   /**
-   * Returns the {@code home} setting, which defaults to {@value #DEFAULT_HOME}.
+   * Returns the server-wide settings.
    *
    * @throws LaunchException if a file other than an instance's is unreadable. File Install would
    *     skip it, and leave its component on the defaults.
    */
-  public static String home(Path etc) throws LaunchException {
+  public static Map<String, String> settings(Path etc) throws LaunchException {
     try {
       for (Path file : ConfigurationFile.list(etc)) {
         if (!file.getFileName().toString().contains("-")) {
           read(file);
         }
       }
-      return read(etc.resolve(SERVER_FILE)).getOrDefault("home", DEFAULT_HOME);
+      return read(etc.resolve(SERVER_FILE));
     } catch (IOException e) {
       throw new LaunchException(ExitStatus.STORAGE, e.getMessage());
     }

@@ -10,8 +10,11 @@ import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,6 +129,21 @@ public final class ServerLog {
     return appender;
   }
 
+  /**
+   * Starts writing the audit trail to its own files.
+   *
+   * @param settings the contents of {@code etc/stillpoint.cfg}
+   */
+  public void startAudit(Map<String, String> settings) {
+    ch.qos.logback.classic.Logger logger = context.getLogger(AuditEvent.LOGGER);
+    AuditAppender appender = new AuditAppender(logger, terminal, file.getParent(), settings);
+    appender.start();
+    logger.addAppender(appender);
+    logger.setAdditive(false);
+    Actor server = new Actor("server", System.getProperty("user.name"), "");
+    new AuditEvent(server, "start", "", AuditEvent.Result.STARTED).record();
+  }
+
   public Path file() {
     return file;
   }
@@ -142,6 +160,8 @@ public final class ServerLog {
 
   /** Closes the log file. Later messages are discarded. */
   public void stop() {
+    // The last summaries go to the terminal too, so the audit trail must stop first.
+    context.getLogger(AuditEvent.LOGGER).detachAndStopAllAppenders();
     context.stop();
   }
 }

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.ConfigurationFiles;
 import io.stillpoint.plugins.config.Configurations.Running;
+import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -135,6 +136,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
         (file, problem) -> {
           if (!problem.equals(refusals.get(file))) {
             LOG.warn("{}: {}", file, problem);
+            ConfigurationAudit.record(file, Result.FAILED, problem);
           }
         });
     refusals = found;
@@ -175,6 +177,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       } else {
         running.configuration().delete();
         LOG.info("Applied the deletion of {}", running.file());
+        ConfigurationAudit.record(running.file().toString(), Result.DONE, "Deleted");
       }
     }
     Set<Reading> pending = new HashSet<>();
@@ -270,6 +273,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
         configurations.replace(running, file);
       }
       LOG.info("Loaded {}", file);
+      ConfigurationAudit.loaded(old == null ? Map.of() : old.values(), file);
     }
     return problem;
   }

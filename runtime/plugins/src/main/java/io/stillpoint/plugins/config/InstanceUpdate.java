@@ -172,6 +172,7 @@ final class InstanceUpdate implements AutoCloseable {
         awaitRestart(failed);
       } else {
         LOG.info("Loaded {}", file);
+        ConfigurationAudit.loaded(running.file().values(), file);
         String to = currentService().map(next -> text(next, IdentityFile.LOCATION)).orElse(from);
         if (!to.equals(from) && guard.holdsData(name)) {
           LOG.warn(
@@ -187,6 +188,7 @@ final class InstanceUpdate implements AutoCloseable {
   private void load(Running running) throws IOException {
     configurations.replace(running, file);
     LOG.info("Loaded {}", file);
+    ConfigurationAudit.loaded(running.file().values(), file);
   }
 
   /** Waits until a service's successor serves, or returns why it does not. */

@@ -10,6 +10,9 @@ import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,9 +37,6 @@ import org.slf4j.LoggerFactory;
 @Component(service = Plugins.class, immediate = true)
 public final class PluginManager implements Plugins {
   private static final Logger LOG = LoggerFactory.getLogger(PluginManager.class);
-
-  /** The audit log, shared with the shell. */
-  private static final Logger AUDIT = LoggerFactory.getLogger("stillpoint.audit");
 
   /** Allows two polls and an install within one second (RT-2). */
   private static final long POLL_INTERVAL_MILLIS = 200;
@@ -126,19 +126,18 @@ public final class PluginManager implements Plugins {
       try {
         PluginChange change = runExclusively(action);
         if (change != null) {
-          AUDIT.info(
-              "{} | done: {} '{}' to '{}' {} | by the folder's owner",
-              description,
-              change.bundle(),
-              change.before(),
-              change.after(),
-              change.note());
+          String versions = " '" + change.before() + "' to '" + change.after() + "' ";
+          audit(description, Result.DONE, (change.bundle() + versions + change.note()).strip());
         }
         return "";
       } catch (AdminException e) {
-        AUDIT.info("{} | refused: {} | by the folder's owner", description, e.getMessage());
+        audit(description, Result.FAILED, e.getMessage());
         return e.getMessage() + consequence;
       }
+    }
+
+    private static void audit(String description, Result result, String detail) {
+      new AuditEvent(Actor.FILE, "deploy", description, result).with("detail", detail).record();
     }
 
     @Override

@@ -41,6 +41,21 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
   int slowRequestMillis() default 0;
 
   @AttributeDefinition(
+      description = "Data requests to audit: none, writes or all.",
+      required = false)
+  String auditData() default "none";
+
+  @AttributeDefinition(
+      description = "Days to keep audit records. Needs a restart.",
+      required = false)
+  int auditRetentionDays() default 90;
+
+  @AttributeDefinition(
+      description = "MiB of audit archives to keep. Needs a restart.",
+      required = false)
+  int auditRetentionMiB() default 1024;
+
+  @AttributeDefinition(
       name = "Master key",
       description =
           "file:PATH or env:NAME of the key that encrypts access keys. Defaults to keys/master.key in the data folder.",

@@ -5,6 +5,7 @@ import io.stillpoint.support.config.SecretReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
  *     used
  * @param masterKey a reference to the key that encrypts access keys; empty for the generated one
  * @param slowRequest the duration from which a request is logged; zero to log none
+ * @param auditData the data requests that the audit trail records
  * @param defaultInstance the instance for tables that match no placement
  * @param encryptedAtRest whether the operator declares that all storage is encrypted
  * @param instantTables whether table operations respond only once their effect is complete
@@ -34,6 +36,7 @@ public record EngineSettings(
     String endpoint,
     String masterKey,
     Duration slowRequest,
+    AuditData auditData,
     String defaultInstance,
     boolean encryptedAtRest,
     boolean instantTables,
@@ -41,14 +44,34 @@ public record EngineSettings(
     Map<String, List<Placement>> groups) {
   public static final EngineSettings DEFAULT =
       new EngineSettings(
-          "local", "us-east-1", "", "", Duration.ZERO, "local", false, false, List.of(), Map.of());
+          "local",
+          "us-east-1",
+          "",
+          "",
+          Duration.ZERO,
+          AuditData.NONE,
+          "local",
+          false,
+          false,
+          List.of(),
+          Map.of());
+
+  /** Selects requests other than control-plane changes and denials, which are always recorded. */
+  public enum AuditData {
+    NONE,
+    WRITES,
+    ALL
+  }
 
   private static final String PLACE = "place.";
   private static final String GROUP = "group.";
 
-  /** Known keys. The plugins bundle reads the trust keys. */
+  /** Known keys. The plugins bundle reads the trust keys, and the launcher the retention. */
   private static final Set<String> KEYS =
       Set.of(
+          "auditData",
+          "auditRetentionDays",
+          "auditRetentionMiB",
           "home",
           "region",
           "endpoint",
@@ -64,6 +87,8 @@ public record EngineSettings(
   private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final Pattern BOOLEAN = Pattern.compile("true|false");
   private static final Pattern TRUST = Pattern.compile("(?i)any|pinned|signed");
+  private static final Pattern AUDIT_DATA = Pattern.compile("none|writes|all");
+  private static final Pattern RETENTION = Pattern.compile("[1-9][0-9]{0,4}");
   private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
   private static final Pattern ENDPOINT = Pattern.compile("[A-Za-z0-9.\\-\\[\\]:]{1,255}");
   private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
@@ -128,6 +153,9 @@ public record EngineSettings(
     }
     String slowMillis = reader.value("slowRequestMillis", "0", MILLIS, "a number of milliseconds");
     reader.value("trust", "any", TRUST, "a trust policy");
+    String auditData = reader.value("auditData", "none", AUDIT_DATA, "a kind of request");
+    reader.value("auditRetentionDays", "", RETENTION, "a number of days");
+    reader.value("auditRetentionMiB", "", RETENTION, "a size in MiB");
     boolean encrypted = reader.flag("encryptedAtRest");
     boolean instant = reader.flag("instantTables");
     List<Placement> placements = new ArrayList<>();
@@ -155,6 +183,7 @@ public record EngineSettings(
         endpoint,
         masterKey,
         Duration.ofMillis(Long.parseLong(slowMillis)),
+        AuditData.valueOf(auditData.toUpperCase(Locale.ROOT)),
         fallback,
         encrypted,
         instant,

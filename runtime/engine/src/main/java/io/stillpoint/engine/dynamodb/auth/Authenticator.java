@@ -24,6 +24,14 @@ public interface Authenticator {
    */
   default void checkHeaders(@Nullable Envelope envelope) {}
 
+  /**
+   * Returns the name of the key that a rejected request claims, the ID if the key is unknown, or an
+   * empty string. Does not block.
+   */
+  default String claimedKey(@Nullable Envelope envelope) {
+    return "";
+  }
+
   /** Returns whether {@link #authenticate} may block. Once false, it stays false. */
   default boolean mayBlock() {
     return false;

@@ -49,7 +49,25 @@ public final class SignatureAuthenticator implements Authenticator {
           "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
     }
     return new Caller(
-        credential.key().account(), request.caller().host(), credential.key().grant());
+        credential.key().account(),
+        request.caller().host(),
+        credential.key().grant(),
+        request.caller().address());
+  }
+
+  @Override
+  public String claimedKey(@Nullable Envelope envelope) {
+    try {
+      String id = SignatureParser.parse(envelope).keyId();
+      Credential known = ring.isLoaded() ? ring.state().usable().get(id) : null;
+      if (known != null) {
+        return known.key().name();
+      }
+      // A client that has mixed up its settings sends its secret, which is longer.
+      return id.matches("\\w{1,24}") ? id : "(not a key ID)";
+    } catch (ServiceException e) {
+      return "";
+    }
   }
 
   @Override

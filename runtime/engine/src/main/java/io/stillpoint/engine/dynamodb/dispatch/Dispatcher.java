@@ -97,7 +97,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       return null;
     } catch (RuntimeException e) {
       ServiceException error = ErrorResponses.translate(request, e);
-      listener.record(request, null, "", error.type(), 0);
+      listener.record(request, null, null, "", error.type(), 0);
       return ErrorResponses.of(error);
     }
   }
@@ -124,6 +124,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
     private final MemoryBudget.Reservation responseMemory = responseBudget.newReservation();
     private final long startNanos = System.nanoTime();
     private Request request;
+    private Json.@Nullable Obj json;
     private @Nullable Call call;
     private @Nullable List<Bulkhead> bulkheads;
     private @Nullable ErrorType error;
@@ -146,6 +147,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
         request = request.authenticatedAs(authenticator.authenticate(request));
         Operation operation = operations.get(request.operation());
         Json.Obj body = JsonReader.parse(request.body(), memory);
+        json = body;
         long extra = operation.extraMemory(body);
         if (extra > 0) {
           memory.grow(extra);
@@ -223,7 +225,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       try {
         String instance =
             call == null ? "" : admission.firstInstance(request.caller().account(), call);
-        listener.record(request, call, instance, error, System.nanoTime() - startNanos);
+        listener.record(request, json, call, instance, error, System.nanoTime() - startNanos);
       } finally {
         reply.accept(response);
       }

@@ -71,7 +71,7 @@ final class Server implements AutoCloseable {
     engine =
         new EngineAssembly(
             Authenticator.NONE,
-            (request, call, instance, error, nanos) -> {},
+            (request, body, call, instance, error, nanos) -> {},
             backends,
             tables,
             () -> INSTANCE,

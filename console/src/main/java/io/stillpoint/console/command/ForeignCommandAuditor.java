@@ -1,0 +1,32 @@
+package io.stillpoint.console.command;
+
+import io.stillpoint.support.audit.AuditEvent.Result;
+import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.CommandSessionListener;
+
+/**
+ * Audits the commands that other bundles add to Gogo, such as {@code scr:disable}. They bypass the
+ * {@link Shell}, and do not tell whether they change something.
+ */
+public record ForeignCommandAuditor(Shell shell) implements CommandSessionListener {
+  @Override
+  public void beforeExecute(CommandSession session, CharSequence line) {}
+
+  @Override
+  public void afterExecute(CommandSession session, CharSequence line, Exception failure) {
+    record(line, Result.FAILED);
+  }
+
+  @Override
+  public void afterExecute(CommandSession session, CharSequence line, Object result) {
+    record(line, Result.DONE);
+  }
+
+  private void record(CharSequence line, Result result) {
+    String[] words = line.toString().strip().split("\\s+", 2);
+    String name = words[0].replaceAll("['\"]", "");
+    if (name.matches("\\w+:\\w+") && !shell.commandNames().contains(name)) {
+      AuditLog.record(Shell.actor(), name, words.length > 1 ? words[1] : "", result, "");
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.stillpoint.engine;
+
+import io.stillpoint.engine.backend.settings.EngineSettings.AuditData;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.request.ApiOperation;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.request.Role;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.support.audit.AuditEvent.Result;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records API requests in the audit trail (OPS-10). An operation is a control-plane change if it
+ * needs the admin role. Error messages are left out, because they may quote items. Thread-safe.
+ */
+final class RequestAuditor {
+  /** The members of a control-plane request whose text is safe to record. */
+  private static final Pattern IDENTIFIER = Pattern.compile(".*(Name|Arn|Bucket|Prefix)");
+
+  private final Authenticator authenticator;
+  private final Supplier<AuditData> auditData;
+
+  RequestAuditor(Authenticator authenticator, Supplier<AuditData> auditData) {
+    this.authenticator = authenticator;
+    this.auditData = auditData;
+  }
+
+  /** Records a completed request, if it belongs in the trail. Otherwise allocates nothing. */
+  void record(
+      Request request,
+      @Nullable ApiOperation operation,
+      Json.@Nullable Obj body,
+      @Nullable Call call,
+      @Nullable ErrorType error) {
+    Result result = resultOf(error);
+    boolean change = operation != null && operation.role() == Role.ADMIN;
+    if (change || result == Result.DENIED) {
+      event(request, operation, call, error)
+          .with("detail", change && body != null ? outline(body) : "")
+          .record();
+    } else if (operation != null && isSelected(operation, call)) {
+      event(request, operation, call, error).recordData();
+    }
+  }
+
+  private boolean isSelected(ApiOperation operation, @Nullable Call call) {
+    return switch (auditData.get()) {
+      case NONE -> false;
+      case WRITES -> operation.role() == Role.READ_WRITE && (call == null || !call.isReadOnly());
+      case ALL -> true;
+    };
+  }
+
+  private static Result resultOf(@Nullable ErrorType error) {
+    if (error == null) {
+      return Result.DONE;
+    }
+    return switch (error) {
+      case MISSING_AUTHENTICATION_TOKEN,
+          INCOMPLETE_SIGNATURE,
+          INVALID_SIGNATURE,
+          UNRECOGNIZED_CLIENT,
+          ACCESS_DENIED ->
+          Result.DENIED;
+      case INTERNAL_SERVER_ERROR -> Result.UNKNOWN;
+      default -> Result.FAILED;
+    };
+  }
+
+  private AuditEvent event(
+      Request request,
+      @Nullable ApiOperation operation,
+      @Nullable Call call,
+      @Nullable ErrorType error) {
+    Caller caller = request.caller();
+    // Authentication removes the envelope.
+    boolean verified = request.envelope() == null;
+    return new AuditEvent(
+            new Actor(
+                "api", caller.grant() == null ? "" : caller.grant().keyName(), caller.address()),
+            operation == null ? "Unknown" : operation.apiName(),
+            call == null ? "" : tables(call),
+            resultOf(error))
+        .with(
+            "error",
+            error == null ? "" : error.wireName().substring(error.wireName().indexOf('#') + 1))
+        .with("account", verified ? caller.account() : "")
+        .with("claimedKey", verified ? "" : authenticator.claimedKey(request.envelope()))
+        .with("requestId", request.id());
+  }
+
+  private static String tables(Call call) {
+    return call.resources().stream()
+        .map(table -> table.account() == null ? table.name() : table.requested())
+        .distinct()
+        .collect(Collectors.joining(","));
+  }
+
+  /** Lists a request's members, with only those values that are identifiers or switches. */
+  private static String outline(Json.Obj object) {
+    return object.members().entrySet().stream()
+        .map(member -> member.getKey() + outline(member.getKey(), member.getValue()))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static String outline(String name, Json value) {
+    if (value instanceof Json.Obj nested) {
+      return "(" + outline(nested) + ")";
+    }
+    if (value instanceof Json.Arr array) {
+      return array.elements().stream()
+          .map(element -> outline(name, element))
+          .distinct()
+          .collect(Collectors.joining());
+    }
+    if (value instanceof Json.Bool) {
+      return "=" + (value == Json.Bool.TRUE);
+    }
+    return value instanceof Json.Str text && IDENTIFIER.matcher(name).matches()
+        ? "=" + text.value()
+        : "";
+  }
+}

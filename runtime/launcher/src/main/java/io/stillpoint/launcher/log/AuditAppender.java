@@ -1,0 +1,166 @@
+package io.stillpoint.launcher.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
+import ch.qos.logback.core.status.Status;
+import ch.qos.logback.core.util.FileSize;
+import io.stillpoint.support.audit.AuditEvent;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/** Writes {@link AuditEvent}s as JSON lines, and summarizes floods (OPS-10). Thread safe. */
+final class AuditAppender extends AppenderBase<ILoggingEvent> {
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
+  private static final long SUMMARY_INTERVAL_SECONDS = 60;
+  private static final int MAX_FILE_FRACTION = 10;
+
+  private final Logger logger;
+  private final Appender<ILoggingEvent> terminal;
+  private final Appender<ILoggingEvent> changes;
+  private final Appender<ILoggingEvent> data;
+
+  // Separate, so that an anonymous flood cannot hide what a known user tried.
+  private final FloodFilter anonymous = new FloodFilter();
+  private final FloodFilter authenticated = new FloodFilter();
+
+  /** Opens the files in a folder. Their archives are limited as the settings say. */
+  AuditAppender(
+      Logger logger, Appender<ILoggingEvent> terminal, Path folder, Map<String, String> settings) {
+    this.logger = logger;
+    this.terminal = terminal;
+    setContext(logger.getLoggerContext());
+    context.getStatusManager().add(status -> reportFailure(status, folder.resolve("audit")));
+    changes = open(folder.resolve("audit"), settings);
+    data = open(folder.resolve("audit-data"), settings);
+    Future<?> unused =
+        context
+            .getScheduledExecutorService()
+            .scheduleAtFixedRate(
+                this::summarize,
+                SUMMARY_INTERVAL_SECONDS,
+                SUMMARY_INTERVAL_SECONDS,
+                TimeUnit.SECONDS);
+  }
+
+  /** Logback keeps its own failures, such as a full disk, to itself. */
+  private static void reportFailure(Status status, Path files) {
+    if (status.getLevel() == Status.ERROR && status.getMessage().contains(files.toString())) {
+      LoggerFactory.getLogger(AuditAppender.class)
+          .error("Audit records are being lost: {}", status.getMessage(), status.getThrowable());
+    }
+  }
+
+  private Appender<ILoggingEvent> open(Path name, Map<String, String> settings) {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setContext(context);
+    encoder.setPattern("%msg%n");
+    encoder.start();
+    RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
+    file.setContext(context);
+    file.setName(name.toString());
+    file.setFile(name + ".log");
+    file.setEncoder(encoder);
+
+    long maxBytes = limit(settings, "auditRetentionMiB", 1_024) * FileSize.MB_COEFFICIENT;
+    SizeAndTimeBasedRollingPolicy<ILoggingEvent> rolling = new SizeAndTimeBasedRollingPolicy<>();
+    rolling.setContext(context);
+    rolling.setParent(file);
+    rolling.setFileNamePattern(name + ".%d{yyyy-MM-dd,UTC}.%i.log.gz");
+    rolling.setMaxHistory(limit(settings, "auditRetentionDays", 90));
+    rolling.setTotalSizeCap(new FileSize(maxBytes));
+    rolling.setMaxFileSize(new FileSize(maxBytes / MAX_FILE_FRACTION));
+    rolling.start();
+    file.setRollingPolicy(rolling);
+    file.start();
+    return file;
+  }
+
+  /** The engine reports an invalid value. Until it is corrected, keep too much, not too little. */
+  private static int limit(Map<String, String> settings, String key, int fallback) {
+    String value = settings.getOrDefault(key, Integer.toString(fallback));
+    return value.matches("[1-9][0-9]{0,4}") ? Integer.parseInt(value) : 99_999;
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    Object[] arguments = event.getArgumentArray();
+    if (arguments != null && arguments.length == 1 && arguments[0] instanceof Map<?, ?> map) {
+      map.forEach((name, value) -> fields.put(name.toString(), value.toString()));
+    } else {
+      fields.put("detail", event.getFormattedMessage());
+    }
+    if (event.getLoggerName().equals(AuditEvent.DATA_LOGGER)) {
+      data.doAppend(line(fields));
+    } else if (!mayFlood(fields)
+        || (fields.containsKey("user") ? authenticated : anonymous).admit(fields)) {
+      write(fields);
+    }
+  }
+
+  /** Whatever may have changed something always gets its own line. */
+  private static boolean mayFlood(Map<String, String> fields) {
+    return "denied".equals(fields.get("result"))
+        || ("failed".equals(fields.get("result")) && "api".equals(fields.get("source")));
+  }
+
+  private synchronized void summarize() {
+    List.of(authenticated, anonymous).forEach(filter -> filter.drain().forEach(this::write));
+  }
+
+  private void write(Map<String, ?> fields) {
+    ILoggingEvent line = line(fields);
+    changes.doAppend(line);
+    terminal.doAppend(line);
+  }
+
+  private ILoggingEvent line(Map<String, ?> fields) {
+    StringBuilder json = new StringBuilder("{\"time\":\"" + TIME.format(Instant.now()) + '"');
+    fields.forEach(
+        (name, value) ->
+            json.append(',')
+                .append(quote(name))
+                .append(':')
+                .append(value instanceof String text ? quote(text) : value));
+    return new LoggingEvent(Logger.FQCN, logger, Level.INFO, json + "}", null, null);
+  }
+
+  /** Leaves only printable ASCII, so that no value can end a line or control a terminal. */
+  private static String quote(String text) {
+    StringBuilder quoted = new StringBuilder("\"");
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+        quoted.append("\\u").append(HexFormat.of().toHexDigits(c));
+      } else {
+        quoted.append(c);
+      }
+    }
+    return quoted.append('"').toString();
+  }
+
+  @Override
+  public synchronized void stop() {
+    summarize();
+    super.stop();
+    changes.stop();
+    data.stop();
+  }
+}
