@@ -156,7 +156,13 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
             .toList();
     Session session =
         new Session(
-            new MongoStorage(database, this::limits, settings.controlPlaneDelay(), poller, gauges),
+            new MongoStorage(
+                settings.instance(),
+                database,
+                this::limits,
+                settings.controlPlaneDelay(),
+                poller,
+                gauges),
             new MongoSnapshots(database, permits, steps));
     setSession(session);
     poller.start(session.storage().dropQueue());
@@ -166,6 +172,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
     } finally {
       poller.stop();
       setSession(null);
+      session.storage().stop();
       session.snapshots().abort("the instance disconnected from MongoDB");
     }
   }

@@ -61,6 +61,7 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
         new PostgresStorage(
+            settings.instance(),
             this::requireSession,
             settings.connections(),
             permits,

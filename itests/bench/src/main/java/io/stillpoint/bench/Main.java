@@ -53,6 +53,10 @@ public final class Main implements Callable<Integer> {
 
     benchmarks.put("snapshot", SnapshotBenchmark::runOnSqlite);
     benchmarks.put("export", ExportMemoryBenchmark::runOnSqlite);
+    benchmarks.put("scan", ScanBenchmark::runOnSqlite);
+    benchmarks.put("postgres-scan", ScanBenchmark::runOnPostgres);
+    benchmarks.put("mongodb-scan", ScanBenchmark::runOnMongo);
+    benchmarks.put("cassandra-scan", ScanBenchmark::runOnCassandra);
     benchmarks.put("partiql", PartiqlBenchmark::run);
     benchmarks.put("ttl", ExpiryBenchmark::runOnSqlite);
     benchmarks.put("postgres-ttl", ExpiryBenchmark::runOnPostgres);

@@ -128,7 +128,7 @@ final class SnapshotBenchmark {
     report.evaluate(Goal.atLeast(snapshot.name(), baseline.name(), goal), snapshot, baseline);
   }
 
-  private static long readSnapshot(BackendInstance instance, StoredTable table, boolean byKey) {
+  static long readSnapshot(BackendInstance instance, StoredTable table, boolean byKey) {
     long items = 0;
     try (TableSnapshot snapshot =
             instance

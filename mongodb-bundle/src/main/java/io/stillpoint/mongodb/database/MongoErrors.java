@@ -16,6 +16,7 @@ import org.bson.BsonMaximumSizeExceededException;
 
 /** Classifies driver exceptions. The numbers are from the MongoDB manual's "Error Codes". */
 public final class MongoErrors {
+  public static final int BAD_VALUE = 2;
   public static final int UNAUTHORIZED = 13;
   public static final int NAMESPACE_NOT_FOUND = 26;
   public static final int WRITE_CONFLICT = 112;

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.database.Documents;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.util.HexFormat;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
@@ -30,6 +31,9 @@ public final class EntryDocuments {
 
   /** The unsigned hash from the entry's header. */
   static final String HASH = "h";
+
+  /** The bucket of the hash, for the {@link SegmentIndex}. Older documents may lack it. */
+  static final String BUCKET = "hb";
 
   /** The write ID, followed by the header. */
   static final String VERSION = "w";
@@ -67,9 +71,11 @@ public final class EntryDocuments {
             value.array());
     if (value.length() >= EntryHeader.LENGTH && value.at(0) == EntryHeader.FORMAT) {
       EntryHeader header = EntryHeader.read(value);
+      long hash = Integer.toUnsignedLong(header.hash());
       encoded
           .append(SIZE, new BsonInt32(Math.max(0, header.size())))
-          .append(HASH, new BsonInt64(Integer.toUnsignedLong(header.hash())));
+          .append(HASH, new BsonInt64(hash))
+          .append(BUCKET, new BsonInt32(SegmentIndexer.bucket(hash)));
     }
     return encoded;
   }

@@ -27,6 +27,7 @@ public final class EntryScan {
   private final BsonDocument bounds;
   private int entryBytes;
   private boolean exhausted;
+  private boolean indexed;
 
   /**
    * Creates a scan.
@@ -47,6 +48,13 @@ public final class EntryScan {
             ? EntryDocuments.spaceStart(space + 1)
             : EntryDocuments.id(space, range.end());
     bounds = document("$gte", EntryDocuments.id(space, range.first()), "$lt", end);
+  }
+
+  /**
+   * Reads the segment through the {@link SegmentIndex}. Without that, queries fail with BadValue.
+   */
+  public void useSegmentIndex() {
+    indexed = true;
   }
 
   /** Returns whether the last chunk has been read. */
@@ -107,6 +115,9 @@ public final class EntryScan {
             purpose);
     if (fetch != Fetch.VALUES) {
       command.put("projection", document(EntryDocuments.VERSION, 1));
+    }
+    if (indexed) {
+      SegmentIndex.use(command, range.segment());
     }
     return command;
   }

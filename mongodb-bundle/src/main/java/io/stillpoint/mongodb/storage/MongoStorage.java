@@ -32,6 +32,7 @@ import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.DropQueue;
 import io.stillpoint.support.drop.WakeReason;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,6 +53,8 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
    */
   private static final Duration SYNCHRONOUS_DROP = Duration.ofSeconds(1);
 
+  private static final Duration INDEX_BUILD_TIMEOUT = Duration.ofDays(1);
+
   private final Database database;
   private final Supplier<Limits> limits;
   private final Duration controlPlaneDelay;
@@ -62,16 +65,18 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   private final Orphans orphans;
   private final PointReader points;
   private final RangeReader ranges;
+  private final SegmentIndexer segments;
   private final GroupCommitter committer;
   private final BulkLoader loader;
   private final SpaceSizeEstimator sizes;
 
   /**
-   * Creates the service. The caller owns the database and the poller.
+   * Creates the service. The caller owns the database and the poller, and must call {@link #stop}.
    *
    * @param fixedGauges values that were determined when the database was opened
    */
   public MongoStorage(
+      String instance,
       Database database,
       Supplier<Limits> limits,
       Duration controlPlaneDelay,
@@ -88,9 +93,15 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
     orphans = new Orphans(database);
     points = new PointReader(database, tables);
     ranges = new RangeReader(database, tables);
+    segments = new SegmentIndexer(instance, (table, space) -> buildSegmentIndex(table));
     committer = new GroupCommitter(database, tables);
     loader = new BulkLoader(database, tables);
     sizes = new SpaceSizeEstimator(database, tables);
+  }
+
+  /** Stops the background work. */
+  public void stop() {
+    segments.close();
   }
 
   /** Returns the queue for the instance's poller. */
@@ -215,7 +226,20 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
-    return this.<Page>start(deadline, call -> ranges.read(request, deadline)).stage();
+    return segments.read(
+        request,
+        deadline,
+        () -> this.<Page>start(deadline, call -> ranges.readIndexed(request, deadline)).stage(),
+        () -> this.<Page>start(deadline, call -> ranges.read(request, deadline)).stage());
+  }
+
+  private void buildSegmentIndex(TableId table) {
+    run(
+        Deadline.after(INDEX_BUILD_TIMEOUT),
+        call -> {
+          ranges.buildIndex(table, call.deadline());
+          return null;
+        });
   }
 
   @Override

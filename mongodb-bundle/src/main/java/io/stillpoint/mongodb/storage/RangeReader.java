@@ -1,19 +1,27 @@
 package io.stillpoint.mongodb.storage;
 
+import com.mongodb.MongoException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.mongodb.catalog.Catalog;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.TableRecord;
 import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.MongoErrors;
 import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.mongodb.entry.EntryScan;
+import io.stillpoint.mongodb.entry.SegmentIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Supplier;
 
 /** Reads pages of key ranges. Thread-safe. Use it on worker threads. */
 final class RangeReader {
@@ -34,12 +42,42 @@ final class RangeReader {
   }
 
   Page read(RangeRequest request, Deadline deadline) {
+    return read(request, false, deadline);
+  }
+
+  /** Reads a page of a segment through its index. Returns null unless that is complete. */
+  Page readIndexed(RangeRequest request, Deadline deadline) {
+    try {
+      return read(request, true, deadline);
+    } catch (MongoException e) {
+      if (e.getCode() != MongoErrors.BAD_VALUE) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /** Builds a table's segment index, unless the table is being deleted. */
+  void buildIndex(TableId table, Deadline deadline) {
+    Supplier<Optional<TableRecord>> current =
+        () -> database.read(true, deadline, view -> Catalog.find(view, table));
+    TableRecord record = current.get().orElse(null);
+    if (record != null && record.table().state() == TableState.LIVE) {
+      SegmentIndex.build(database, record.collection(), deadline);
+      if (current.get().filter(now -> now.collection().equals(record.collection())).isEmpty()) {
+        // The build may have recreated the collection of a deleted table.
+        database.drop(record.collection(), deadline);
+      }
+    }
+  }
+
+  private Page read(RangeRequest request, boolean indexed, Deadline deadline) {
     return database.read(
         request.consistent(),
         deadline,
         view -> {
           TableRecord record = tables.resolve(request.table(), deadline);
-          List<Entry> entries = scan(view, record, request);
+          List<Entry> entries = scan(view, record, request, indexed);
           tables.check(view, record);
           record.requireSpace(request.space());
           return Page.of(entries, request);
@@ -47,7 +85,8 @@ final class RangeReader {
   }
 
   /** Reads at least one entry beyond the page, unless the range ends first. */
-  private List<Entry> scan(ReadView view, TableRecord record, RangeRequest request) {
+  private List<Entry> scan(
+      ReadView view, TableRecord record, RangeRequest request, boolean indexed) {
     int slot =
         Math.floorMod(
             Objects.hash(record.collection(), request.space(), request.fetch()),
@@ -61,6 +100,9 @@ final class RangeReader {
             request.fetch(),
             lastSize == 0 ? EntryScan.DEFAULT_ENTRY_BYTES : lastSize,
             "range");
+    if (indexed) {
+      scan.useSegmentIndex();
+    }
     List<Entry> entries = new ArrayList<>();
     long remainingBytes = request.maxBytes();
     while (!scan.isExhausted()) {

@@ -81,6 +81,20 @@ record BlockingSession(
     return blockers;
   }
 
+  /** Cancels builds of the relations' segment indexes, which a later scan starts again. */
+  static void cancelIndexBuilds(Session session, List<String> relations) throws SQLException {
+    try (PreparedStatement select =
+        session.prepare(
+            "SELECT pg_cancel_backend(l.pid)"
+                + LOCKS
+                + " AND a.usename = current_user AND a.query ~ '^(CREATE|DROP) INDEX CONCURRENTLY .*"
+                + Relation.SEGMENT_INDEX_SUFFIX
+                + "'")) {
+      select.setArray(1, session.array("text", relations.toArray()));
+      select.execute();
+    }
+  }
+
   /**
    * Returns how long to wait for an autovacuum worker's lock. PostgreSQL cancels the worker only
    * after another session has waited for {@code deadlock_timeout}.

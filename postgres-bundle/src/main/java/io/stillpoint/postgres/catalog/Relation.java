@@ -26,6 +26,9 @@ import java.util.regex.Pattern;
  * @param prefix the first byte of every key in the space, or {@link #NO_PREFIX}
  */
 public record Relation(String name, int prefix) implements Comparable<Relation> {
+  /** Follows the name of a relation in the name of its segment index. */
+  public static final String SEGMENT_INDEX_SUFFIX = "_segments";
+
   static final int NO_PREFIX = -1;
 
   private static final Pattern NAME = Pattern.compile("t_([0-9a-f]{32})_(items|other|x[0-9]+)");

@@ -46,6 +46,7 @@ final class RelationDrops {
 
   private static Result tryDrop(Session session, List<String> relations, long budgetMillis)
       throws SQLException {
+    BlockingSession.cancelIndexBuilds(session, relations);
     session.execute("SAVEPOINT drops");
     long end = System.nanoTime() + budgetMillis * 1_000_000;
     try {

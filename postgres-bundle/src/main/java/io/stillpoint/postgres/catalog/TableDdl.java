@@ -127,6 +127,7 @@ final class TableDdl {
       }
     }
     String items = Relation.items(id);
+    BlockingSession.cancelIndexBuilds(session, List.of(items));
     if (BlockingSession.find(session, List.of(items)).stream().anyMatch(BlockingSession::yields)) {
       // Autovacuum can run for hours, and the short timeout expires before PostgreSQL would cancel
       // it. Wait longer first, in a lock mode that does not block writers.

@@ -65,11 +65,7 @@ final class KeyBounds {
       where.append(to.tail().length > 0 ? " AND p <= ? AND (p, t) < (?, ?)" : " AND p < ?");
     }
     if (segment != null) {
-      String hash = "substr(v, " + (EntryHeader.HASH_OFFSET + 1) + ", 4)";
-      where.append(" AND ").append(hash).append(" >= ?");
-      if (hasSegmentEnd()) {
-        where.append(" AND ").append(hash).append(" < ?");
-      }
+      where.append(" AND substr(v, " + (EntryHeader.HASH_OFFSET + 1) + ", 4) BETWEEN ? AND ?");
     }
     return where.toString();
   }
@@ -77,10 +73,6 @@ final class KeyBounds {
   /** Returns the ORDER BY list for the range's direction. */
   String order() {
     return backwards ? "p DESC, t DESC" : "p, t";
-  }
-
-  private boolean hasSegmentEnd() {
-    return segment.endHash() < 1L << 32;
   }
 
   /** Binds the parameters of {@link #where} and returns the next parameter index. */
@@ -100,9 +92,7 @@ final class KeyBounds {
     }
     if (segment != null) {
       select.setBytes(index++, hash(segment.firstHash()));
-      if (hasSegmentEnd()) {
-        select.setBytes(index++, hash(segment.endHash()));
-      }
+      select.setBytes(index++, hash(segment.endHash() - 1));
     }
     return index;
   }

@@ -25,12 +25,14 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.catalog.Orphans;
+import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +75,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private final BlockingCalls calls;
   private final GroupedReads reads;
   private final GroupedRanges ranges;
+  private final SegmentIndexer segments;
 
   /**
    * Creates the storage engine.
@@ -84,6 +87,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
    * @param onAbort aborts the instance's calls
    */
   public PostgresStorage(
+      String instance,
       Supplier<Databases> current,
       int connections,
       Permits permits,
@@ -108,6 +112,9 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     committer = new Committer(this::data, connections, executor);
     reads = new GroupedReads(this::data, executor, calls);
     ranges = new GroupedRanges(this::data, executor, calls);
+    segments =
+        new SegmentIndexer(
+            instance, (table, space) -> new SegmentIndex(Relation.of(table, space)).build(data()));
   }
 
   private Database data() {
@@ -195,7 +202,14 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
-    return ranges.read(request, deadline);
+    return segments.read(
+        request,
+        deadline,
+        () ->
+            calls.submit(
+                deadline,
+                () -> new RangeReader(new EntryReader(data())).indexedPage(request, deadline)),
+        () -> ranges.read(request, deadline));
   }
 
   @Override
@@ -288,5 +302,6 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   public void close() {
     executor.shutdown();
     calls.close();
+    segments.close();
   }
 }

@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Fence;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -30,8 +31,8 @@ import java.util.List;
  */
 final class RangeReader {
   /**
-   * The row limit of the first scan. If that does not fill the page, the scan is repeated with a
-   * higher limit.
+   * The row limit of the first scan, if the request allows many more. If that does not fill the
+   * page, the scan is repeated with a higher limit.
    */
   private static final int INITIAL_ROW_LIMIT = 1024;
 
@@ -55,14 +56,29 @@ final class RangeReader {
   }
 
   Page page(RangeRequest request, Deadline deadline) {
+    return page(request, null, deadline);
+  }
+
+  /** Reads a page of a segment through its index. Returns null unless that is complete. */
+  Page indexedPage(RangeRequest request, Deadline deadline) {
+    SegmentIndex index = new SegmentIndex(Relation.of(request.table().table(), request.space()));
+    return reader.readFenced(List.of(request.table()), index::isComplete, deadline)
+        ? page(request, SegmentIndexer.buckets(request.range().segment()), deadline)
+        : null;
+  }
+
+  /** Reads through the given buckets of the segment index or, if they are null, the key index. */
+  private Page page(RangeRequest request, int[] buckets, Deadline deadline) {
     // Read one extra row to learn whether more follow.
     long maxRows = request.maxEntries() + 1L;
-    long rows = Math.min(maxRows, INITIAL_ROW_LIMIT);
+    long rows = maxRows <= 4 * INITIAL_ROW_LIMIT ? maxRows : INITIAL_ROW_LIMIT;
     while (true) {
       long limit = rows;
       Scan scan =
           reader.readFenced(
-              List.of(request.table()), session -> scan(session, request, limit), deadline);
+              List.of(request.table()),
+              session -> scan(session, request, buckets, limit),
+              deadline);
       if (scan.page() != null) {
         return scan.page();
       }
@@ -70,14 +86,25 @@ final class RangeReader {
     }
   }
 
-  private static Scan scan(Session session, RangeRequest request, long rows) throws SQLException {
+  private static Scan scan(Session session, RangeRequest request, int[] buckets, long rows)
+      throws SQLException {
     Relation relation = Relation.of(request.table().table(), request.space());
     KeyBounds bounds = KeyBounds.of(relation, request.range());
-    try (PreparedStatement select = session.prepare(sql(relation, bounds, request.fetch()))) {
+    String source =
+        buckets == null
+            ? relation.name() + bounds.where()
+            : new SegmentIndex(relation).rows(bounds, buckets.length);
+    try (PreparedStatement select = session.prepare(sql(source, bounds, request.fetch()))) {
       int index = 1;
       select.setInt(index++, request.space());
-      select.setLong(index++, request.maxBytes());
-      index = bounds.bind(select, index);
+      if (buckets == null) {
+        index = bounds.bind(select, index);
+      } else {
+        for (int bucket : buckets) {
+          index = bounds.bind(select, index);
+          select.setBytes(index++, new byte[] {(byte) bucket});
+        }
+      }
       select.setLong(index++, rows);
       select.setLong(index++, request.maxBytes());
       select.setObject(index, request.table().table().value());
@@ -89,11 +116,10 @@ final class RangeReader {
 
   /**
    * Builds the page query. The innermost SELECT scans the range. The next computes a lower bound on
-   * the size of all preceding rows ({@code s1}), and the same without the immediately preceding row
-   * ({@code s2}). The third keeps the rows that can fit, plus one without its value. The window and
-   * the join to the single fence row preserve the scan order.
+   * the size of all preceding rows, and the third keeps the rows that can fit. The window and the
+   * join to the single fence row preserve the scan order.
    */
-  private static String sql(Relation relation, KeyBounds bounds, Fetch fetch) {
+  private static String sql(String source, KeyBounds bounds, Fetch fetch) {
     String value =
         switch (fetch) {
           case KEYS -> "NULL::bytea";
@@ -111,23 +137,19 @@ final class RangeReader {
     return "SELECT "
         + Fence.COLUMNS
         + ", ? = ANY (f.spaces), s.p, s.t, s.w, s.v FROM fence f LEFT JOIN LATERAL ("
-        + "SELECT p, t, w, CASE WHEN coalesce(s1, 0) < ? THEN "
+        + "SELECT p, t, w, v FROM (SELECT p, t, w, v, sum(n) OVER (x ROWS UNBOUNDED PRECEDING) - n AS before FROM ("
+        + "SELECT p, t, w, "
         + value
-        + " END AS v FROM ("
-        + "SELECT p, t, w, v,"
-        + " sum(n) OVER (x ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS s1,"
-        + " sum(n) OVER (x ROWS BETWEEN UNBOUNDED PRECEDING AND 2 PRECEDING) AS s2 FROM ("
-        + "SELECT p, t, w, v, "
+        + " AS v, "
         + key
         + size
         + " AS n FROM "
-        + relation.name()
-        + bounds.where()
+        + source
         + " ORDER BY "
         + bounds.order()
         + " LIMIT ?) a WINDOW x AS (ORDER BY "
         + bounds.order()
-        + ")) b WHERE coalesce(s2, 0) < ?) s ON true WHERE f.table_id = ?";
+        + ")) b WHERE before < ?) s ON true WHERE f.table_id = ?";
   }
 
   private static Scan read(Relation relation, RangeRequest request, ResultSet result, long rowLimit)
@@ -161,6 +183,10 @@ final class RangeReader {
     }
     if (first) {
       throw fence.stale(request.table());
+    }
+    if (bytes >= request.maxBytes()) {
+      // The query has omitted any further rows.
+      return new Scan(new Page(entries, true), bytes);
     }
     return new Scan(seen < rowLimit ? new Page(entries, false) : null, bytes);
   }

@@ -12,11 +12,13 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Reads key ranges and measures spaces, each in one transaction that checks the table revision. */
@@ -32,12 +34,49 @@ final class RangeReads {
         connection, List.of(request.table()), () -> scan(connection, request));
   }
 
+  /** Reads a page of a segment through its index. Returns null unless that is complete. */
+  Page indexedPage(Connection connection, RangeRequest request) throws SQLException {
+    return reads.withRevisionCheck(
+        connection, List.of(request.table()), () -> scanIndex(connection, request));
+  }
+
+  private Page scanIndex(Connection connection, RangeRequest request) throws SQLException {
+    TableRow row = reads.row(request.table());
+    Relation relation = row.relation(request.space());
+    SegmentIndex index = new SegmentIndex(relation.name());
+    if (!index.isComplete(connection)) {
+      return null;
+    }
+    int[] buckets = SegmentIndexer.buckets(request.range().segment());
+    ByteBuffer bucketBytes = ByteBuffer.allocate(buckets.length);
+    Arrays.stream(buckets).forEach(bucket -> bucketBytes.put((byte) bucket));
+    PreparedStatement select =
+        connection.prepare(select(request.fetch()) + index.from(buckets.length));
+    Bounds.of(relation, request.range()).bind(select);
+    select.setBytes(4, bucketBytes.array());
+    return read(select, row, request);
+  }
+
+  private static String select(Fetch fetch) {
+    return switch (fetch) {
+      case KEYS -> "SELECT k, w";
+      case HEADERS -> "SELECT k, w, h";
+      case VALUES -> "SELECT k, w, h, v";
+    };
+  }
+
   private Page scan(Connection connection, RangeRequest request) throws SQLException {
     TableRow row = reads.row(request.table());
     Relation relation = row.relation(request.space());
     Bounds bounds = Bounds.of(relation, request.range());
     PreparedStatement select = connection.prepare(bounds.sql(relation, request.fetch()));
     bounds.bind(select);
+    return read(select, row, request);
+  }
+
+  private static Page read(PreparedStatement select, TableRow row, RangeRequest request)
+      throws SQLException {
+    Relation relation = row.relation(request.space());
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     try (ResultSet rows = select.executeQuery()) {
@@ -98,26 +137,16 @@ final class RangeReads {
         where.append(" AND k < ?");
       }
       if (segment != null) {
-        String hash = "substr(h, " + (EntryHeader.HASH_OFFSET + 1) + ", 4)";
-        where.append(" AND ").append(hash).append(" >= ?");
-        if (segment.endHash() < 1L << 32) {
-          where.append(" AND ").append(hash).append(" < ?");
-        }
+        where.append(" AND substr(h, " + (EntryHeader.HASH_OFFSET + 1) + ", 4) BETWEEN ? AND ?");
       }
       return where.toString();
     }
 
     String sql(Relation relation, Fetch fetch) {
-      String columns =
-          switch (fetch) {
-            case KEYS -> "k, w";
-            case HEADERS -> "k, w, h";
-            case VALUES -> "k, w, h, v";
-          };
+
       // No LIMIT: SQLite would recompile the statement at each binding, and it produces rows on
       // demand.
-      return "SELECT "
-          + columns
+      return select(fetch)
           + " FROM "
           + relation.name()
           + where()
@@ -132,9 +161,7 @@ final class RangeReads {
       }
       if (segment != null) {
         select.setBytes(index++, hash(segment.firstHash()));
-        if (segment.endHash() < 1L << 32) {
-          select.setBytes(index, hash(segment.endHash()));
-        }
+        select.setBytes(index, hash(segment.endHash() - 1));
       }
     }
 

@@ -132,6 +132,7 @@ final class Reclaimer {
     batchSize.recordDuration(System.nanoTime() - start);
     if (deleted == 0) {
       connection.executeOnce("DROP TABLE " + relation);
+      new SegmentIndex(relation).drop(connection);
       batchSize.reset();
       PreparedStatement done = connection.prepare("DELETE FROM reclaim WHERE relation = ?");
       done.setString(1, relation);

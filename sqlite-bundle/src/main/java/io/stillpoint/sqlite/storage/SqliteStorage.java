@@ -24,6 +24,7 @@ import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.WriteOutcome;
 import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -69,6 +70,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   private final ItemCache cache = new ItemCache(CACHE_BYTES);
   private final CachedReads reads;
   private final RangeReads ranges;
+  private final SegmentIndexer segments;
   private final TableOperations tables;
   private final Reclaimer reclaimer;
   private final Duration controlPlaneDelay;
@@ -87,6 +89,9 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     PointReads points = new PointReads(catalog);
     reads = new CachedReads(database, catalog, cache, points);
     ranges = new RangeReads(points);
+    segments =
+        new SegmentIndexer(
+            instance, (table, space) -> SegmentIndex.build(database, catalog, table, space));
     tables = new TableOperations(catalog);
     reclaimer = new Reclaimer(instance, database, catalog, controlPlaneDelay);
   }
@@ -103,9 +108,10 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return storage;
   }
 
-  /** Stops the reclaimer. The caller remains responsible for closing the database. */
+  /** Stops the background work. The caller remains responsible for closing the database. */
   public void stop() {
     reclaimer.stop();
+    segments.close();
   }
 
   @Override
@@ -184,7 +190,11 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
-    return database.submitRead(c -> ranges.page(c, request), deadline);
+    return segments.read(
+        request,
+        deadline,
+        () -> database.submitRead(c -> ranges.indexedPage(c, request), deadline),
+        () -> database.submitRead(c -> ranges.page(c, request), deadline));
   }
 
   @Override

@@ -125,6 +125,7 @@ final class TableOperations {
     if (allowSynchronous && areSmall(connection, relations)) {
       for (Relation relation : relations) {
         connection.executeOnce(relation.dropSql());
+        new SegmentIndex(relation.name()).drop(connection);
       }
       catalog.remove(connection, row);
       return Result.of(Optional.empty());

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
@@ -20,9 +23,12 @@ import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
 import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Properties;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -31,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.jdbc4.JDBC4Connection;
 
 /** Compares random range reads with a sorted map of the same entries. */
 @Tag("DDB-8")
@@ -126,6 +133,50 @@ class RangeTest {
       assertEquals(
           List.copyOf(model.get(0).values()),
           all.stream().sorted((a, b) -> a.key().compareTo(b.key())).toList());
+    }
+  }
+
+  @Test
+  void buildsSegmentIndexOnDemandResumesItAndDropsItWithTable() throws SQLException {
+    KeyRange.Segment segment = new KeyRange.Segment(2, 5);
+    KeyRange range = new KeyRange.OfSpace(null, segment);
+    List<Entry> expected =
+        model.get(0).values().stream().filter(e -> segment.contains(e.key())).toList();
+    String indexes = "SELECT count(*) FROM sqlite_schema WHERE name LIKE 'segments%'";
+    page(0, new KeyRange.OfSpace(null, new KeyRange.Segment(0, 4)), 1, 1, Fetch.KEYS);
+    assertEquals(0, queryWhileClosed(indexes));
+    check(0, range, expected);
+    // Leave the state of a build that was interrupted at its start.
+    queryWhileClosed(
+        "DELETE FROM segments_i1", "INSERT INTO segments_i1 VALUES (0, x'', NULL)", indexes);
+    check(0, range, expected);
+    EntryKey key = expected.get(0).key();
+    SqliteFixture.commit(
+        storage,
+        new Batch(
+            WriteId.fresh(),
+            List.of(table.at()),
+            List.of(Change.delete(table.id(), 0, key, Expectation.any()))),
+        inSeconds(10));
+    assertEquals(model.get(0).size() - 1, queryWhileClosed("SELECT count(*) FROM segments_i1"));
+    storage.delete(table.at(), inSeconds(10));
+    assertEquals(0, queryWhileClosed(indexes));
+  }
+
+  /** Runs statements on the file, and returns the number that the last one selects. */
+  private long queryWhileClosed(String... statements) throws SQLException {
+    started.close();
+    Path file = folder.resolve("t.db");
+    try (JDBC4Connection connection =
+            new JDBC4Connection("jdbc:sqlite:" + file, file.toString(), new Properties());
+        Statement statement = connection.createStatement()) {
+      for (String sql : statements) {
+        statement.execute(sql);
+      }
+      return statement.getResultSet().getLong(1);
+    } finally {
+      started = SqliteFixture.serving(Settings.file("t", file));
+      storage = started.storage();
     }
   }
 

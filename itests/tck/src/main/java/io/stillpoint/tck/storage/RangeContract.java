@@ -27,6 +27,7 @@ import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.LargeEntries;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -178,6 +179,49 @@ public abstract class RangeContract extends ContractTest {
         }
       }
       assertEquals(new HashSet<>(model.values()), seen, withSeed(total));
+    }
+  }
+
+  /** A backend may start to keep an index for segments, which must follow later writes. */
+  @Test
+  void keepsSegmentsInScanOrderAcrossWritesAndRestart() throws IOException {
+    assertSegmentsMatchModel(5);
+    List<Change> changes = new ArrayList<>();
+    List<Entry> loaded = new ArrayList<>();
+    List<EntryKey> old = List.copyOf(model.keySet());
+    for (EntryKey key : old.subList(0, 20)) {
+      model.remove(key);
+      changes.add(Change.delete(table.id(), Spaces.ITEMS, key, Expectation.any()));
+    }
+    for (int i = 0; i < 40; i++) {
+      EntryKey key = i % 4 == 0 ? old.get(20 + i) : key("new" + i, "");
+      Entry entry = new Entry(key, WriteId.fresh(), ItemEntry.value(key, 9, text("changed")));
+      model.put(key, entry);
+      if (i < 20) {
+        loaded.add(entry);
+      } else {
+        changes.add(Change.put(table.id(), Spaces.ITEMS, key, Expectation.any(), entry.value()));
+      }
+    }
+    storage().load(table.at(), Spaces.ITEMS, loaded, defaultDeadline());
+    table =
+        storage()
+            .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
+    apply(table.at(), changes.toArray(Change[]::new));
+    assertSegmentsMatchModel(7);
+    if (isDurable()) {
+      reopen();
+    }
+    assertSegmentsMatchModel(5);
+  }
+
+  private void assertSegmentsMatchModel(int total) {
+    for (int number = 0; number < total; number++) {
+      KeyRange.Segment segment = new KeyRange.Segment(number, total);
+      assertEquals(
+          model.keySet().stream().filter(segment::contains).toList(),
+          scan(segment, 40).stream().map(Entry::key).toList(),
+          () -> withSeed("[DDB-3/segment-order] " + segment));
     }
   }
 

@@ -16,10 +16,14 @@ final class PageBounds {
 
   private static final int MAX_ENTRIES_PER_READ = 10_000;
 
+  /** Limits the first read, for which the size of the entries is unknown. */
+  private static final int FIRST_READ_ENTRIES = 1_000;
+
   private final int limit;
   private final MemoryBudget.@Nullable Reservation memory;
   private int scanned;
   private long size;
+  private long storedSize;
 
   /**
    * Creates the bounds of an empty page.
@@ -36,8 +40,9 @@ final class PageBounds {
     return memory == null ? MAX_PAGE_BYTES : memory.bytes();
   }
 
-  /** Counts an evaluated entry. */
-  void add(long entrySize) {
+  /** Counts an evaluated entry, given its DynamoDB size and the bytes that were read for it. */
+  void add(long entrySize, long storedBytes) {
+    storedSize += storedBytes;
     scanned++;
     size += entrySize;
     if (size > capacity() / 2 && capacity() < MAX_PAGE_BYTES) {
@@ -50,17 +55,27 @@ final class PageBounds {
     return scanned >= limit || size >= capacity();
   }
 
-  /** Returns the entry limit for the next backend read. */
+  /** Returns the entry limit for the next backend read: what the page should need, and a margin. */
   int remainingEntries() {
-    return Math.min(limit - scanned, MAX_ENTRIES_PER_READ);
+    long needed =
+        size == 0 ? FIRST_READ_ENTRIES : withMargin(capacity() - size) * scanned / size + 8;
+    return (int) Math.min(limit - scanned, Math.min(needed, MAX_ENTRIES_PER_READ));
   }
 
   /**
-   * Returns the byte limit for the next backend read. Stored items are larger than their DynamoDB
-   * size, so the read does not overshoot the page by much.
+   * Returns the byte limit for the next backend read. Stored entries are larger than their DynamoDB
+   * size, so the limit follows the ratio seen so far, up to a factor of two.
    */
   long remainingBytes() {
-    return capacity() - size;
+    long remaining = capacity() - size;
+    return storedSize <= size || size == 0
+        ? remaining
+        : withMargin(remaining) * Math.min(storedSize, 2 * size) / size;
+  }
+
+  /** Reading 3% too much usually saves another read. */
+  private static long withMargin(long bytes) {
+    return bytes + bytes / 32;
   }
 
   int scanned() {

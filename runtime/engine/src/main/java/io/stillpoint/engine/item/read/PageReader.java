@@ -6,7 +6,6 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
-import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
@@ -75,11 +74,7 @@ final class PageReader {
             ? offloader.reservePage(memory, deadline)
             : CompletableFuture.completedFuture(null);
     return reserved
-        .thenCompose(
-            held ->
-                range == null || segment == null
-                    ? fill(deadline)
-                    : fillSegment(range, segment, deadline))
+        .thenCompose(held -> segment == null ? fill(deadline) : fillSegment(segment, deadline))
         .thenApply(filled -> toPage(segment));
   }
 
@@ -111,19 +106,15 @@ final class PageReader {
   }
 
   /**
-   * Adds the entries of a segment. The backend skips other segments faster than the engine can, but
-   * reports no position if it runs out of time. The engine then takes over, so that every request
-   * makes progress.
+   * Adds the entries of a segment. A backend without a segment index must skip the other segments,
+   * and reports no position if it runs out of time. The engine then takes over, so that every
+   * request makes progress.
    */
-  private CompletionStage<Void> fillSegment(
-      KeyRange range, KeyRange.Segment segment, Deadline deadline) {
+  private CompletionStage<Void> fillSegment(KeyRange.Segment segment, Deadline deadline) {
     long quarter = deadline.remainingNanos() / 4;
     Deadline backendLimit = new Deadline(deadline.nanoTime() - 2 * quarter);
     Deadline stop = new Deadline(deadline.nanoTime() - quarter);
-    // A start in another segment means that the backend has already timed out on this gap.
-    if (!range.first().equals(EntryKey.LEAST) && !segment.contains(range.first())) {
-      return filterSegment(segment, stop, deadline);
-    }
+
     return Stages.recover(
         fill(backendLimit),
         failure -> {
@@ -207,19 +198,23 @@ final class PageReader {
   private void addAll(List<Entry> entries, @Nullable List<StoredItem> fetched) {
     for (int i = 0; i < entries.size() && !bounds.isFull(); i++) {
       last = entries.get(i);
+      long storedBytes =
+          (long) last.key().partition().length()
+              + last.key().sort().length()
+              + last.value().length();
       if (fetched == null) {
         StoredItem item = source.item(last);
-        add(item, item.size());
+        add(item, item.size(), storedBytes);
       } else if (fetched.get(i) != null) {
         fetchedSizes.add(fetched.get(i).size());
-        add(fetched.get(i), EntryHeader.read(last.value()).size());
+        add(fetched.get(i), EntryHeader.read(last.value()).size(), storedBytes);
       }
     }
   }
 
-  private void add(StoredItem item, long entrySize) {
+  private void add(StoredItem item, long entrySize, long storedBytes) {
     // Bound the page by item size: a page of tiny index entries could otherwise fetch gigabytes.
-    bounds.add(item.size());
+    bounds.add(item.size(), storedBytes);
     scannedBytes += entrySize;
     if (selection.filter() == null || selection.filter().test(item.attributes(filterAttributes))) {
       count++;

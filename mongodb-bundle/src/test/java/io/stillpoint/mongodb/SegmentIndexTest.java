@@ -1,0 +1,82 @@
+package io.stillpoint.mongodb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.mongodb.testing.MongoTestServer;
+import io.stillpoint.support.concurrent.Stages;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the cost of a segment, and its documents that an older server wrote without a bucket. */
+@Tag("DDB-3")
+class SegmentIndexTest extends TableFixture {
+  private static final KeyRange.Segment SEGMENT = new KeyRange.Segment(2, 5);
+
+  private static Entry entry(EntryKey key) {
+    ByteBuffer value = ByteBuffer.allocate(EntryHeader.LENGTH);
+    EntryHeader.of(1, key.partition()).write(value);
+    return new Entry(key, WriteId.fresh(), Bytes.wrap(value.array()));
+  }
+
+  private List<Entry> scan(int limit, Deadline deadline) {
+    RangeRequest request =
+        new RangeRequest(
+            table.at(),
+            Spaces.ITEMS,
+            new KeyRange.OfSpace(null, SEGMENT),
+            limit,
+            1 << 20,
+            Fetch.VALUES,
+            true);
+    return Stages.await(storage.range(request, deadline)).entries();
+  }
+
+  private void removeBuckets() {
+    collection().updateMany(new BsonDocument(), BsonDocument.parse("{$unset: {hb: 1}}"));
+  }
+
+  @Test
+  void readsOnlyItsPageAndFindsDocumentsWithoutBucket() {
+    List<Entry> entries = IntStream.range(1000, 4000).mapToObj(i -> entry(key("k" + i))).toList();
+    List<Entry> expected = entries.stream().filter(entry -> SEGMENT.contains(entry.key())).toList();
+    storage.load(table.at(), Spaces.ITEMS, entries, deadline());
+    removeBuckets();
+    AtomicReference<BsonDocument> indexed = new AtomicReference<>();
+    onReply =
+        (command, reply) -> {
+          if (command.containsKey("hint")) {
+            indexed.set(command.clone());
+          }
+        };
+    Deadline deadline = deadline();
+    while (indexed.get() == null) {
+      assertEquals(expected.subList(0, 10), scan(10, deadline));
+    }
+    indexed.get().remove("readConcern");
+    BsonDocument stats =
+        MongoTestServer.database(database)
+            .runCommand(new BsonDocument("explain", indexed.get()), BsonDocument.class)
+            .getDocument("executionStats");
+    assertTrue(stats.getNumber("totalKeysExamined").intValue() < 150, stats::toJson);
+    assertEquals(expected, scan(3000, deadline()));
+
+    removeBuckets();
+    assertEquals(expected, scan(3000, deadline()));
+  }
+}
