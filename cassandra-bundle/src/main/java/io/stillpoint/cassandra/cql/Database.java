@@ -16,6 +16,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +33,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -247,7 +247,7 @@ public final class Database implements AutoCloseable {
   /** Sleeps for a few milliseconds before a retry, and throws if the call must end instead. */
   public void backOff(int earlierRetries, Deadline deadline) {
     long nanos = BACKOFF.delay(earlierRetries).toNanos();
-    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));
+    Wait.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos)));
     requireRunning(deadline);
   }
 

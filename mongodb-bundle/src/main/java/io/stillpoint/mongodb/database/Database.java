@@ -13,6 +13,7 @@ import com.mongodb.connection.ServerDescription;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -172,11 +172,13 @@ public final class Database implements AutoCloseable {
         return action.get();
       } catch (MongoException e) {
         long delay = ThreadLocalRandom.current().nextLong(RETRY_BACKOFF.delay(attempt).toNanos());
-        if (!retryable.test(e) || deadline.remainingNanos() <= delay || calls.isAborted()) {
+        if (!retryable.test(e)
+            || deadline.remainingNanos() <= delay
+            || calls.isAborted()
+            || !Wait.pause(Duration.ofNanos(delay))) {
           throw e;
         }
         retries.increment();
-        LockSupport.parkNanos(delay);
       }
     }
   }

@@ -144,7 +144,10 @@ abstract class BackupJobHandler implements JobHandler {
       LOG.error("Job {} failed unexpectedly", job.id(), failure);
       reason = failure.toString();
     }
-    reason = ClientMessages.withCause(failure, reason);
+    reason =
+        ClientMessages.withCause(
+            failure instanceof BackupException backup ? BackupService.toError(backup) : failure,
+            reason);
     if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
       if (!stopping) {
         save(status().withState(State.RUNNING, reason));

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.config.Configurations.Running;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.IdentityFile;
@@ -39,7 +40,7 @@ final class InstanceUpdate implements AutoCloseable {
   /** How long a trial may be silent before it counts as a problem. */
   private static final Duration QUIET_TRIAL = Duration.ofSeconds(10);
 
-  private static final long POLL_MILLIS = 5;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final Configurations configurations;
   private final InstanceControl engine;
@@ -205,7 +206,9 @@ final class InstanceUpdate implements AutoCloseable {
           return problem;
         }
       }
-      Thread.sleep(POLL_MILLIS);
+      if (!Wait.pause(POLL_INTERVAL)) {
+        throw new InterruptedException();
+      }
     }
     return Optional.of(
         "The instance did not serve within %d s. %s Save the file again to retry."

@@ -1,10 +1,9 @@
 package io.stillpoint.engine.backup.store;
 
-import io.stillpoint.protocol.error.ClientMessages;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a failing store or unusable files. */
-public final class BackupException extends RuntimeException implements ClientMessages.Source {
+public final class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final boolean retryable;
   private final String clientMessage;
@@ -31,7 +30,7 @@ public final class BackupException extends RuntimeException implements ClientMes
     clientMessage = "The backup store or bucket is unavailable.";
   }
 
-  @Override
+  /** Returns a message without hosts or paths of the server. */
   public String clientMessage() {
     return clientMessage;
   }

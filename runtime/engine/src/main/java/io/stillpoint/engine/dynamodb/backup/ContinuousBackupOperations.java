@@ -156,7 +156,7 @@ final class ContinuousBackupOperations {
         Wait.pause(POLL_INTERVAL);
       }
     } catch (BackupException e) {
-      problem = " " + ClientMessages.of(e);
+      problem = " " + ClientMessages.of(BackupService.toError(e));
     }
     throw new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,

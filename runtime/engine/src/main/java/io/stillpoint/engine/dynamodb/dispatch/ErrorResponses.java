@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
@@ -42,8 +43,7 @@ final class ErrorResponses {
       return service;
     }
     if (failure instanceof BackupException backup) {
-      return ServiceException.of(
-          backup.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION, backup);
+      return BackupService.toError(backup);
     }
     if (failure instanceof StorageException storage) {
       return translateStorage(request, storage);
