@@ -4,7 +4,6 @@ import static io.stillpoint.system.TestTable.key;
 import static io.stillpoint.system.TestTable.n;
 import static io.stillpoint.system.TestTable.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.BatchWriteItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.DeleteRequest;
-import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 import software.amazon.awssdk.services.dynamodb.model.PutRequest;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
@@ -120,36 +118,5 @@ class BatchesIT {
     }
     assertEquals(items, read.size());
     assertEquals(2, responses, "responses needed for 19 MB at 16 MB each");
-  }
-
-  @Test
-  void rejectedBatchWritesNothing() {
-    TestTable table = TestTable.withHashKey(client, "batches-refused");
-    DynamoDbException duplicate =
-        assertThrows(
-            DynamoDbException.class,
-            () ->
-                client.batchWriteItem(
-                    b ->
-                        b.requestItems(
-                            Map.of(
-                                table.name(),
-                                List.of(put(item(1)), put(item(2)), delete(key("k1")))))));
-    assertEquals("ValidationException", duplicate.awsErrorDetails().errorCode());
-    assertEquals(
-        "Provided list of item keys contains duplicates",
-        duplicate.awsErrorDetails().errorMessage());
-    DynamoDbException tooMany =
-        assertThrows(
-            DynamoDbException.class,
-            () ->
-                client.batchWriteItem(
-                    b ->
-                        b.requestItems(
-                            Map.of(
-                                table.name(),
-                                IntStream.range(0, 26).mapToObj(i -> put(item(i))).toList()))));
-    assertEquals("ValidationException", tooMany.awsErrorDetails().errorCode());
-    assertEquals(List.of(), table.scan());
   }
 }

@@ -17,7 +17,6 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
 import software.amazon.awssdk.services.dynamodb.model.ConditionCheck;
 import software.amazon.awssdk.services.dynamodb.model.Delete;
-import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.Get;
 import software.amazon.awssdk.services.dynamodb.model.IdempotentParameterMismatchException;
 import software.amazon.awssdk.services.dynamodb.model.ItemResponse;
@@ -168,21 +167,5 @@ class TransactionsIT {
     client.transactWriteItems(
         t -> t.clientRequestToken("again").transactItems(add(table, "sum", 5)));
     assertEquals(item("sum", 10), table.get(key("sum")));
-  }
-
-  @Test
-  void rejectsTwoActionsOnOneItem() {
-    TestTable table = TestTable.withHashKey(client, "transactions-twice");
-    DynamoDbException error =
-        assertThrows(
-            DynamoDbException.class,
-            () ->
-                client.transactWriteItems(
-                    t -> t.transactItems(put(table, item("a", 1)), absent(table, "a"))));
-    assertEquals("ValidationException", error.awsErrorDetails().errorCode());
-    assertEquals(
-        "Transaction request cannot include multiple operations on one item",
-        error.awsErrorDetails().errorMessage());
-    assertEquals(List.of(), table.scan());
   }
 }

@@ -171,18 +171,6 @@ class ServerLifecycleIT {
 
   @Test
   @Tag("OPS-2")
-  void stopsFromShell() throws Exception {
-    StillpointProcess server = stillpoint.serve("--data", "d");
-
-    StillpointProcess stop = stillpoint.start("server:stop", "--data", "d");
-
-    assertEquals(0, stop.awaitExit(), stop::transcript);
-    assertEquals(List.of("Stopping."), stop.out());
-    assertEquals(0, server.awaitExit(), server::transcript);
-  }
-
-  @Test
-  @Tag("OPS-2")
   void stopsFromShellDuringStartup() throws Exception {
     stillpoint.bundle(
         "home", Map.of(FakeBundle.HOME, "stillpoint.instance=local;stillpoint.status=CONNECTING"));

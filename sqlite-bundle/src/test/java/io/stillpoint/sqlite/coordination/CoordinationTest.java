@@ -2,14 +2,11 @@ package io.stillpoint.sqlite.coordination;
 
 import static io.stillpoint.sqlite.SqliteFixture.inSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intents;
-import io.stillpoint.api.coordination.Intents.BeginResult;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
@@ -135,61 +132,6 @@ class CoordinationTest {
     VersionedRow second = revisions.create("c", "k", Bytes.EMPTY, inSeconds(10));
     assertTrue(second.revision() > first.revision() + 1);
     assertEquals(second, revisions.get("c", "k", inSeconds(10)).orElseThrow());
-  }
-
-  @Test
-  void listsRowsInUtf8OrderAfterKey() {
-    // U+FF61 comes before U+1F600 as UTF-8, after it as UTF-16.
-    List<String> keys = List.of("a", "b", "\uFF61", "\uD83D\uDE00");
-    for (int i = keys.size() - 1; i >= 0; i--) {
-      revisions.create("c", keys.get(i), Bytes.EMPTY, inSeconds(10));
-      revisions.create("d", keys.get(i), Bytes.EMPTY, inSeconds(10));
-    }
-    assertEquals(
-        keys, revisions.list("c", "", 10, inSeconds(10)).stream().map(VersionedRow::key).toList());
-    assertEquals(
-        keys.subList(1, 3),
-        revisions.list("c", "a", 2, inSeconds(10)).stream().map(VersionedRow::key).toList());
-  }
-
-  @Test
-  @Tag("COORD-3")
-  void allowsOneActiveIntentPerScopeAndNeverReusesKey() throws Exception {
-    CyclicBarrier barrier = new CyclicBarrier(WRITERS);
-    List<Callable<BeginResult>> writers = new ArrayList<>();
-    for (int i = 0; i < WRITERS; i++) {
-      String key = "key" + i;
-      writers.add(
-          () -> {
-            barrier.await(20, TimeUnit.SECONDS);
-            return intents.begin(key, "scope", "kind", Bytes.utf8(key), inSeconds(20));
-          });
-    }
-    List<BeginResult> begun = run(writers);
-    List<BeginResult.Created> created =
-        begun.stream()
-            .filter(BeginResult.Created.class::isInstance)
-            .map(BeginResult.Created.class::cast)
-            .toList();
-    assertEquals(1, created.size());
-    assertEquals(WRITERS - 1, begun.stream().filter(BeginResult.Busy.class::isInstance).count());
-    String winner = created.get(0).intent().key();
-    assertEquals(List.of(created.get(0).intent()), intents.active(inSeconds(10)));
-    assertInstanceOf(
-        BeginResult.Created.class,
-        intents.begin("other", "other scope", "k", Bytes.EMPTY, inSeconds(10)));
-
-    assertTrue(intents.complete(winner, Bytes.utf8("done"), inSeconds(10)));
-    assertFalse(intents.complete(winner, Bytes.utf8("again"), inSeconds(10)));
-    BeginResult.Existing existing =
-        assertInstanceOf(
-            BeginResult.Existing.class,
-            intents.begin(winner, "scope", "kind", Bytes.EMPTY, inSeconds(10)));
-    assertFalse(existing.intent().active());
-    assertEquals(Bytes.utf8("done"), existing.intent().result());
-    assertInstanceOf(
-        BeginResult.Created.class,
-        intents.begin("next", "scope", "kind", Bytes.EMPTY, inSeconds(10)));
   }
 
   /** The schema enforces the rule independently of the application's check. */

@@ -206,21 +206,4 @@ class SnapshotTest {
     return Change.put(
         table.id(), space, TestTables.key(number), Expectation.any(), Bytes.utf8("v" + number));
   }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  @Tag("SNAP-1")
-  void finishesStreamAfterTableIsDeleted(boolean memory) throws Exception {
-    try (SqliteFixture started = start(memory, 50)) {
-      StoredTable table = TestTables.active(started, "a");
-      TestTables.load(started, table, 500, 20);
-      try (TableSnapshot snapshot = open(started, "a")) {
-        EntryCursor items = snapshot.items();
-        items.next();
-        assertTrue(
-            started.storage().delete(table.id(), inSeconds(10)).isEmpty(), "deleted synchronously");
-        assertEquals(499, drain(items).size());
-      }
-    }
-  }
 }

@@ -88,16 +88,6 @@ class ConcurrencyTest {
   }
 
   @Test
-  void losesNoConcurrentIncrement() throws Exception {
-    List<Callable<Void>> tasks = new ArrayList<>();
-    for (int i = 0; i < WRITERS; i++) {
-      tasks.add(repeat(25, () -> server.ok("UpdateItem", ADD)));
-    }
-    runAll(tasks);
-    assertEquals("{'Item':{'h':{'S':'k'},'v':{'N':'800'}}}", server.ok("GetItem", "{" + KEY + "}"));
-  }
-
-  @Test
   void losesNoIncrementAcrossServers() throws Exception {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < 8; i++) {

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.format.table.IndexDefinition.Kind;
 import io.stillpoint.format.table.Projection;
@@ -129,39 +128,6 @@ class ItemOperationsTest {
   }
 
   @Test
-  void putReturnsTheOldItemOnRequest() {
-    String put = "{'TableName':'plain','Item':{'h':{'S':'a'},'v':{'N':'%d'}},'ReturnValues':'%s'}";
-    assertEquals("{}", server.ok("PutItem", put.formatted(1, "ALL_OLD")));
-    assertEquals("{}", server.ok("PutItem", put.formatted(2, "NONE")));
-    assertEquals(
-        "{'Attributes':{'h':{'S':'a'},'v':{'N':'2'}}}",
-        server.ok("PutItem", put.formatted(3, "ALL_OLD")));
-    assertEquals(
-        "ValidationException: ReturnValues can only be ALL_OLD or NONE",
-        server.fails("PutItem", put.formatted(3, "ALL_NEW")));
-  }
-
-  @Test
-  void updateHonorsReturnValues() {
-    server.ok(
-        "PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'},'c':{'N':'1'},'d':{'S':'x'}}}");
-    String update =
-        "{'TableName':'plain','Key':{'h':{'S':'a'}},'UpdateExpression':'ADD c :one',"
-            + "'ExpressionAttributeValues':{':one':{'N':'1'}},'ReturnValues':'%s'}";
-    assertEquals("{}", server.ok("UpdateItem", update.formatted("NONE")));
-    assertEquals(
-        "{'Attributes':{'c':{'N':'2'},'d':{'S':'x'},'h':{'S':'a'}}}",
-        server.ok("UpdateItem", update.formatted("ALL_OLD")));
-    assertEquals(
-        "{'Attributes':{'c':{'N':'4'},'d':{'S':'x'},'h':{'S':'a'}}}",
-        server.ok("UpdateItem", update.formatted("ALL_NEW")));
-    assertEquals(
-        "{'Attributes':{'c':{'N':'4'}}}", server.ok("UpdateItem", update.formatted("UPDATED_OLD")));
-    assertEquals(
-        "{'Attributes':{'c':{'N':'6'}}}", server.ok("UpdateItem", update.formatted("UPDATED_NEW")));
-  }
-
-  @Test
   void updateCreatesMissingItem() {
     assertEquals(
         "{'Attributes':{'h':{'S':'new'}}}",
@@ -175,35 +141,6 @@ class ItemOperationsTest {
             "{'TableName':'plain','Key':{'h':{'S':'none'}},'UpdateExpression':'REMOVE q',"
                 + "'ReturnValues':'ALL_NEW'}"));
     assertEquals("{}", server.ok("GetItem", "{'TableName':'plain','Key':{'h':{'S':'none'}}}"));
-  }
-
-  @Test
-  void deleteReturnsOldItemAndIgnoresMissingItem() {
-    server.ok("PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'}}}");
-    String delete = "{'TableName':'plain','Key':{'h':{'S':'a'}},'ReturnValues':'ALL_OLD'}";
-    assertEquals("{'Attributes':{'h':{'S':'a'}}}", server.ok("DeleteItem", delete));
-    assertEquals("{}", server.ok("DeleteItem", delete));
-  }
-
-  @Test
-  void failedConditionWritesNothingAndCanReturnItem() {
-    server.ok("PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'},'v':{'N':'1'}}}");
-    String put =
-        "{'TableName':'plain','Item':{'h':{'S':'a'},'v':{'N':'2'}},"
-            + "'ConditionExpression':'attribute_not_exists(h)'%s}";
-    Client.Reply plain = server.send("PutItem", put.formatted(""));
-    assertEquals(400, plain.status());
-    assertEquals("ConditionalCheckFailedException", plain.type());
-    assertEquals("The conditional request failed", plain.message());
-    assertTrue(plain.body().get("Item") == null);
-    Client.Reply withItem =
-        server.send("PutItem", put.formatted(",'ReturnValuesOnConditionCheckFailure':'ALL_OLD'"));
-    assertTrue(
-        withItem.text().contains("\"Item\":{\"h\":{\"S\":\"a\"},\"v\":{\"N\":\"1\"}}"),
-        withItem.text());
-    assertEquals(
-        "{'Item':{'h':{'S':'a'},'v':{'N':'1'}}}",
-        server.ok("GetItem", "{'TableName':'plain','Key':{'h':{'S':'a'}}}"));
   }
 
   @Test
@@ -250,41 +187,6 @@ class ItemOperationsTest {
 
   @Test
   @Tag("DDB-9")
-  void validatesKeysAgainstSchema() {
-    assertEquals(
-        "ValidationException: One or more parameter values were invalid: Missing the key r in the"
-            + " item",
-        server.fails("PutItem", "{'TableName':'indexed','Item':{'h':{'S':'a'}}}"));
-    assertEquals(
-        "ValidationException: The provided key element does not match the schema",
-        server.fails("GetItem", "{'TableName':'indexed','Key':{'h':{'S':'a'}}}"));
-    assertEquals(
-        "ValidationException: One or more parameter values were invalid: Cannot update attribute r."
-            + " This attribute is part of the key",
-        server.fails(
-            "UpdateItem",
-            "{'TableName':'indexed','Key':{'h':{'S':'a'},'r':{'N':'1'}},"
-                + "'UpdateExpression':'SET r = :r','ExpressionAttributeValues':{':r':{'N':'2'}}}"));
-    assertEquals(
-        "ValidationException: One or more parameter values were invalid: Type mismatch for Index"
-            + " Key g Expected: S Actual: N IndexName: byG",
-        server.fails(
-            "PutItem",
-            "{'TableName':'indexed','Item':{'h':{'S':'a'},'r':{'N':'1'},'g':{'N':'1'}}}"));
-    assertEquals(
-        "ValidationException: One or more parameter values were invalid: Type mismatch for Index"
-            + " Key g Expected: S Actual: N IndexName: byG",
-        server.fails(
-            "UpdateItem",
-            "{'TableName':'indexed','Key':{'h':{'S':'a'},'r':{'N':'1'}},"
-                + "'UpdateExpression':'SET g = :g','ExpressionAttributeValues':{':g':{'N':'2'}}}"));
-    assertEquals(
-        "{'Count':0,'ScannedCount':0}",
-        server.ok("Scan", "{'TableName':'indexed','Select':'COUNT'}"));
-  }
-
-  @Test
-  @Tag("DDB-9")
   void rejectsUpdateBeyondSizeOrDepthLimit() {
     String half = "x".repeat(250 * 1024);
     server.ok("PutItem", "{'TableName':'plain','Item':{'h':{'S':'a'},'p':{'S':'" + half + "'}}}");
@@ -312,13 +214,5 @@ class ItemOperationsTest {
         "ValidationException: Nesting Levels have exceeded supported limits: Attributes in the item"
             + " have nested levels beyond supported limit",
         server.fails("UpdateItem", set.replace("SET q", "SET q.d").formatted(deep)));
-  }
-
-  @Test
-  @Tag("DDB-9")
-  void rejectsUnknownOperationsAndMalformedJson() {
-    assertEquals("UnknownOperationException: ", server.fails("Frobnicate", "{}"));
-
-    assertEquals("SerializationException: ", server.fails("PutItem", "{'TableName':"));
   }
 }

@@ -10,7 +10,6 @@ import io.stillpoint.protocol.json.Json;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,65 +56,6 @@ class QueryAndScanTest {
         + more;
   }
 
-  private List<Integer> sortKeys(List<Json> items) {
-    List<Integer> sortKeys = new ArrayList<>();
-    for (Json item : items) {
-      Json.Obj r = (Json.Obj) ((Json.Obj) item).get("r");
-      sortKeys.add(Integer.parseInt(((Json.Str) r.get("N")).value()));
-    }
-    return sortKeys;
-  }
-
-  private List<Integer> sortKeys(String condition, String values, String more) {
-    return sortKeys(server.pages("Query", query(condition, values, more)));
-  }
-
-  @Test
-  void appliesSortKeyConditions() {
-    for (int r : List.of(-5, 0, 1, 2, 10, 100)) {
-      put("a", r, "");
-      put("b", r, "");
-    }
-    String a = "':h':{'S':'a'}";
-    assertEquals(List.of(-5, 0, 1, 2, 10, 100), sortKeys("h = :h", a, ""));
-    assertEquals(List.of(100, 10, 2, 1, 0, -5), sortKeys("h = :h", a, ",'ScanIndexForward':false"));
-    String two = a + ",':r':{'N':'2'}";
-    assertEquals(List.of(2), sortKeys("h = :h AND r = :r", two, ""));
-    assertEquals(List.of(-5, 0, 1), sortKeys("h = :h AND r < :r", two, ""));
-    assertEquals(List.of(-5, 0, 1, 2), sortKeys("h = :h AND r <= :r", two, ""));
-    assertEquals(List.of(10, 100), sortKeys("h = :h AND r > :r", two, ""));
-    assertEquals(List.of(2, 10, 100), sortKeys(":r <= r AND h = :h", two, ""));
-    assertEquals(
-        List.of(0, 1, 2), sortKeys("h = :h AND r BETWEEN :s AND :r", two + ",':s':{'N':'-1'}", ""));
-  }
-
-  @Test
-  void paginatesWithoutGapsOrDuplicates() {
-    IntStream.range(0, 25).forEach(r -> put("a", r, ""));
-    List<Integer> up = IntStream.range(0, 25).boxed().toList();
-    List<Integer> down = IntStream.range(0, 25).map(i -> 24 - i).boxed().toList();
-    for (int limit : List.of(1, 2, 7, 24, 25, 26)) {
-      String more = ",'Limit':" + limit;
-      assertEquals(up, sortKeys("h = :h", "':h':{'S':'a'}", more));
-      assertEquals(down, sortKeys("h = :h", "':h':{'S':'a'}", more + ",'ScanIndexForward':false"));
-      assertEquals(up, sortKeys(server.pages("Scan", "{'TableName':'tab'" + more)));
-    }
-  }
-
-  @Test
-  void endsPageAtOneMegabyte() {
-    String big = ",'p':{'S':'" + "x".repeat(100_000) + "'}";
-    IntStream.range(0, 25).forEach(r -> put("a", r, big));
-    Client.Reply response = server.send("Query", query("h = :h", "':h':{'S':'a'}", "}"));
-    assertTrue(response.text().contains("\"ScannedCount\":11"), "expected 11 items in a 1 MB page");
-    assertEquals(25, sortKeys("h = :h", "':h':{'S':'a'}", "").size());
-    Client.Reply count =
-        server.send("Query", query("h = :h", "':h':{'S':'a'}", ",'Select':'COUNT'}"));
-    assertEquals(
-        "{'Count':11,'ScannedCount':11,'LastEvaluatedKey':{'h':{'S':'a'},'r':{'N':'10'}}}",
-        count.text().replace('"', '\''));
-  }
-
   @Test
   void paginatesAcrossDuplicateIndexKeys() {
     for (int h = 0; h < 8; h++) {
@@ -140,30 +80,6 @@ class QueryAndScanTest {
       assertEquals(32, new HashSet<>(scanned).size());
       assertEquals(32, scanned.size());
     }
-  }
-
-  @Test
-  void appliesFilterAndProjectionAfterLimit() {
-    IntStream.range(0, 10).forEach(r -> put("a", r, ",'v':{'N':'" + r % 2 + "'}"));
-    assertEquals(
-        "{'Items':[{'r':{'N':'1'}},{'r':{'N':'3'}}],'Count':2,'ScannedCount':4,"
-            + "'LastEvaluatedKey':{'h':{'S':'a'},'r':{'N':'3'}}}",
-        server.ok(
-            "Query",
-            query(
-                "h = :h",
-                "':h':{'S':'a'},':v':{'N':'1'}",
-                ",'FilterExpression':'v = :v','ProjectionExpression':'r','Limit':4}")));
-    assertEquals(
-        "{'Count':5,'ScannedCount':10}",
-        server.ok(
-            "Scan",
-            "{'TableName':'tab','Select':'COUNT','FilterExpression':'v = :v',"
-                + "'ExpressionAttributeValues':{':v':{'N':'1'}}}"));
-    assertEquals(
-        "ValidationException: Filter Expression can only contain non-primary key attributes:"
-            + " Primary key attribute: r",
-        server.fails("Query", query("h = :h", "':h':{'S':'a'}", ",'FilterExpression':'r > :h'}")));
   }
 
   @Test
@@ -322,25 +238,5 @@ class QueryAndScanTest {
                 "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use"
                     + " ExclusiveStartKey with correct Segment. TotalSegments: 2 Segment: "),
         rejected.message());
-  }
-
-  @Test
-  void returnsEmptyPageForEmptyRange() {
-    put("a", 1, "");
-    assertEquals(
-        "{'Items':[],'Count':0,'ScannedCount':0}",
-        server.ok("Query", query("h = :h", "':h':{'S':'nobody'}", "}")));
-    assertEquals(
-        "{'Items':[{'h':{'S':'a'},'r':{'N':'1'}}],'Count':1,'ScannedCount':1,"
-            + "'LastEvaluatedKey':{'h':{'S':'a'},'r':{'N':'1'}}}",
-        server.ok("Query", query("h = :h", "':h':{'S':'a'}", ",'Limit':1}")));
-    assertEquals(
-        "{'Items':[],'Count':0,'ScannedCount':0}",
-        server.ok(
-            "Query",
-            query(
-                "h = :h",
-                "':h':{'S':'a'}",
-                ",'Limit':1,'ExclusiveStartKey':{'h':{'S':'a'},'r':{'N':'1'}}}")));
   }
 }

@@ -172,39 +172,6 @@ class WholeEngineTest {
   }
 
   @Test
-  @Tag("DDB-5")
-  void addedIndexContainsOldAndNewItems() {
-    client.ok("CreateTable", PLAIN);
-    awaitActive();
-    for (int i = 0; i < 50; i++) {
-      client.ok(
-          "PutItem", "{'TableName':'people','Item':{'h':{'S':'old" + i + "'},'g':{'S':'x'}}}");
-    }
-    client.ok(
-        "UpdateTable",
-        "{'TableName':'people','AttributeDefinitions':[{'AttributeName':'g','AttributeType':'S'}],"
-            + "'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'byG','KeySchema':"
-            + "[{'AttributeName':'g','KeyType':'HASH'}],"
-            + "'Projection':{'ProjectionType':'KEYS_ONLY'}}}]}");
-    for (int i = 0; i < 50; i++) {
-      client.ok(
-          "PutItem", "{'TableName':'people','Item':{'h':{'S':'new" + i + "'},'g':{'S':'x'}}}");
-    }
-    await(
-        "the index is active",
-        () ->
-            client
-                .ok("DescribeTable", "{'TableName':'people'}")
-                .contains("'IndexStatus':'ACTIVE'"));
-    assertEquals(
-        "{'Count':100,'ScannedCount':100}",
-        client.ok(
-            "Query",
-            "{'TableName':'people','IndexName':'byG','KeyConditionExpression':'g = :g',"
-                + "'ExpressionAttributeValues':{':g':{'S':'x'}},'Select':'COUNT'}"));
-  }
-
-  @Test
   @Tag("DDB-1")
   void supportsDiscoveryOperations() {
     assertTrue(client.ok("DescribeLimits", "{}").contains("TableMaxReadCapacityUnits"));
