@@ -37,20 +37,21 @@
     <module>itests/vendor</module>
     <module>itests/module-path</module>
     <module>itests/bench</module>
-    <!-- Last, because ArchitectureTest inspects the classes of all other modules. -->
+    <!-- Depends on all modules with main code, because ArchitectureTest inspects their classes. -->
     <module>itests/system</module>
   </modules>
 
   <!-- All versions are defined here. Modules do not declare their own. -->
   <properties>
     <!-- Tags that the default build excludes. Each must also appear in soak.part. -->
-    <soak.only>slow | layouts | failover | ring | bulkheads | guide</soak.only>
+    <soak.only>slow | backends | layouts | failover | ring | bulkheads | guide</soak.only>
     <excluded.tags>interop | ${soak.only}</excluded.tags>
     <!-- Test JVMs are too short-lived to benefit from the C2 compiler or a parallel collector. -->
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
     <!-- Bytecode is still verified in the servers that tests start as processes. -->
     <short.lived.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</short.lived.jvm>
     <argLine>${short.lived.jvm}</argLine>
+    <!-- Modules whose unit tests take only seconds use one JVM, because each must warm up. -->
     <unit.test.forks>4</unit.test.forks>
     <integration.test.forks>3</integration.test.forks>
     <!-- The longest suites, those of Cassandra and MongoDB, must not start last. -->
@@ -717,7 +718,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
             </goals>
             <configuration>
               <target>
-                <echo level="info">A full build takes about 17 minutes on two cores. With -Pquick it takes about four.</echo>
+                <echo level="info">A full build takes about 11 minutes on two cores. With -Pquick it takes under three.</echo>
               </target>
             </configuration>
           </execution>
@@ -771,9 +772,6 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-path,-processing,-serial,-options,-classfile,-exports,-requires-automatic,-module,-missing-explicit-ctor</arg>
                 <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -789,6 +787,19 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <!-- Error Prone takes longer than the compiler itself, so it checks only main code. -->
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
@@ -814,6 +825,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
         <assembly.skipAssembly>true</assembly.skipAssembly>
+        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <!-- Records which code the tests execute. See docs/internals/testing.md. -->
@@ -914,7 +926,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <!-- The kill tests take longest, so they start early. -->
         <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | slow | layouts | failover | ring | bulkheads | guide</soak.part>
+        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | ring | bulkheads | guide</soak.part>
         <soak.only>none</soak.only>
       </properties>
       <build>
@@ -927,6 +939,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
                 <groups>${soak.part}</groups>
                 <systemPropertyVariables>
                   <stillpoint.rounds>${stillpoint.rounds}</stillpoint.rounds>
+                  <stillpoint.speed>true</stillpoint.speed>
                   <stillpoint.workerKills>${stillpoint.workerKills}</stillpoint.workerKills>
                   <stillpoint.matrix>.*</stillpoint.matrix>
                   <stillpoint.mutants>.*</stillpoint.mutants>
@@ -942,8 +955,10 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
                 <groups>${soak.part}</groups>
                 <systemPropertyVariables>
                   <stillpoint.kills>${stillpoint.kills}</stillpoint.kills>
+                  <stillpoint.rounds>${stillpoint.rounds}</stillpoint.rounds>
                   <stillpoint.restoreTimes>20</stillpoint.restoreTimes>
                   <stillpoint.cycles>${stillpoint.cycles}</stillpoint.cycles>
+                  <stillpoint.speed>true</stillpoint.speed>
                   <stillpoint.workerKills>${stillpoint.workerKills}</stillpoint.workerKills>
                   <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
                 </systemPropertyVariables>

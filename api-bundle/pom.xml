@@ -11,6 +11,10 @@
   <name>Stillpoint API</name>
   <description>The service provider interface that storage backends implement</description>
 
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.osgi</groupId>

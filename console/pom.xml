@@ -11,6 +11,10 @@
   <name>Stillpoint console</name>
   <description>Shell commands, the web console, metrics and health checks</description>
 
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

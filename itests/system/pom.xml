@@ -15,6 +15,7 @@
   <properties>
     <!-- The distribution assembled by the launcher module. -->
     <distribution>${maven.multiModuleProjectDirectory}/runtime/launcher/target/stillpoint</distribution>
+    <unit.test.forks>1</unit.test.forks>
   </properties>
 
   <dependencies>
@@ -22,6 +23,19 @@
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-launcher</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Makes Maven build the benchmarks before ArchitectureTest inspects their classes. -->
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-bench</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

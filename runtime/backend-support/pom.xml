@@ -13,6 +13,10 @@
   <description>Building blocks for storage backends. A plain library: each bundle embeds its own private copy.</description>
 
   <!-- The embedding bundle imports the "provided" packages from the server. -->
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

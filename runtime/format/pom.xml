@@ -12,6 +12,10 @@
   <name>Stillpoint format</name>
   <description>Attribute values, key and entry codecs, and the table definition</description>
 
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

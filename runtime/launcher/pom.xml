@@ -14,6 +14,7 @@
 
   <properties>
     <distribution>${project.build.directory}/stillpoint</distribution>
+    <unit.test.forks>1</unit.test.forks>
   </properties>
 
   <dependencies>

@@ -12,6 +12,10 @@
   <name>Stillpoint plugins</name>
   <description>Verifies, installs, updates and uninstalls backend bundles</description>
 
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -12,6 +12,10 @@
   <name>Stillpoint protocol</name>
   <description>DynamoDB's request models, validation, expressions, PartiQL and errors</description>
 
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -12,6 +12,10 @@
   <name>Stillpoint S3 store</name>
   <description>Backups, imports and exports on S3-compatible servers</description>
 
+  <properties>
+    <unit.test.forks>1</unit.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

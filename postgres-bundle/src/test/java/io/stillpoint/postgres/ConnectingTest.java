@@ -11,8 +11,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,10 +46,7 @@ class ConnectingTest {
   /** Uses a port that was just released, so nothing listens on it. */
   @Test
   void reportsConnectingWhileServerIsUnreachable() throws IOException {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = Ports.free();
     Address base = TestServer.address("postgres");
     Address unreachable =
         new Address(

@@ -3,8 +3,6 @@ package io.stillpoint.postgres;
 import io.stillpoint.postgres.database.Address;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -29,11 +27,7 @@ public final class RestartableServer implements AutoCloseable {
 
   /** Starts a server in a folder from {@link TestServer#folder}, keeping any data already there. */
   public static RestartableServer start(Path folder) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
-    RestartableServer server = new RestartableServer(folder, port);
+    RestartableServer server = new RestartableServer(folder, Ports.free());
     server.start();
     return server;
   }

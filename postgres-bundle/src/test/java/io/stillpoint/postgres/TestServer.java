@@ -13,6 +13,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.Driver;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
@@ -41,6 +42,7 @@ public final class TestServer {
         server =
             start(
                 EmbeddedPostgres.builder()
+                    .setPort(Ports.free())
                     .setDataDirectory(SERVERS.resolve(Long.toString(ProcessHandle.current().pid())))
                     .setCleanDataDirectory(true)
                     .setServerConfig("max_connections", "200")
@@ -64,7 +66,7 @@ public final class TestServer {
         org.postgresql.Driver.register();
       }
       try {
-        return builder.start();
+        return builder.setPGStartupWait(Duration.ofMinutes(2)).start();
       } finally {
         if (removed) {
           org.postgresql.Driver.deregister();

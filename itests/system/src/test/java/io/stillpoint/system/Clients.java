@@ -2,6 +2,8 @@ package io.stillpoint.system;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -11,6 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
 /** Runs test clients concurrently. */
 final class Clients {
@@ -22,6 +26,19 @@ final class Clients {
   /** The work of one client, which receives its zero-based number. */
   interface Client<T> {
     T run(int number) throws InterruptedException;
+  }
+
+  /** Sends a request again after a 503, which a busy server may answer, for up to a minute. */
+  static <T> T retryOn503(Supplier<T> request) {
+    for (Deadline end = Deadline.after(Duration.ofMinutes(1)); ; ) {
+      try {
+        return request.get();
+      } catch (DynamoDbException error) {
+        if (error.statusCode() != 503 || end.hasPassed()) {
+          throw error;
+        }
+      }
+    }
   }
 
   /** Starts all clients at the same time and returns their results in client order. */

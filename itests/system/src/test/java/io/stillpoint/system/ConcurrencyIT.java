@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import static io.stillpoint.system.Clients.retryOn503;
 import static io.stillpoint.system.TestTable.key;
 import static io.stillpoint.system.TestTable.n;
 import static io.stillpoint.system.TestTable.with;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
-import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.Get;
 import software.amazon.awssdk.services.dynamodb.model.TransactGetItem;
 import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
@@ -38,19 +37,6 @@ class ConcurrencyIT {
 
   ConcurrencyIT(DynamoDbClient client) {
     this.client = client;
-  }
-
-  /** Sends a request, retrying up to four times after a 503. */
-  private static <T> T retryOn503(Supplier<T> request) {
-    for (int retriesLeft = 4; ; retriesLeft--) {
-      try {
-        return request.get();
-      } catch (DynamoDbException error) {
-        if (error.statusCode() != 503 || retriesLeft == 0) {
-          throw error;
-        }
-      }
-    }
   }
 
   private void add(TestTable table, String pk) {

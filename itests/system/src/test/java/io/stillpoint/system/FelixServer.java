@@ -31,7 +31,7 @@ import org.osgi.util.tracker.ServiceTracker;
  * ServiceHandle}.
  */
 public final class FelixServer implements AutoCloseable {
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
   private final TestContainer container;
   private final BundleContext context;

@@ -76,6 +76,7 @@ class PostgresRestartIT {
   }
 
   @Test
+  @Tag("slow")
   void servesRequestsAfterAllSessionsAreTerminated(@TempDir Path data) {
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
@@ -137,6 +138,7 @@ class PostgresRestartIT {
    */
   @Test
   @Tag("OPS-5")
+  @Tag("slow")
   void authenticatesWithPasswordFile(@TempDir Path data) throws Exception {
     TestServer.createRole("asked", "correct horse");
     Path file = Files.writeString(data.resolve("password"), "correct horse\n");

@@ -5,6 +5,7 @@ import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.postgres.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.annotation.Annotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -22,8 +23,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * JUnit extension that injects a server and an SDK client shared between test classes. Tables are
- * on SQLite unless the class is marked {@link OnPostgres}, {@link OnMongo} or {@link OnCassandra}.
- * Each test must use unique table names.
+ * on SQLite unless the class or one around it is marked {@link OnPostgres}, {@link OnMongo} or
+ * {@link OnCassandra}. Each test must use unique table names.
  */
 public final class SharedServer implements BeforeAllCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -50,16 +51,22 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
 
   private static Fixture fixture(ExtensionContext context) {
     ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
-    if (AnnotationSupport.isAnnotated(context.getTestClass(), OnPostgres.class)) {
+    if (isMarked(context, OnPostgres.class)) {
       return store.getOrComputeIfAbsent("postgres", key -> Fixture.onPostgres(), Fixture.class);
     }
-    if (AnnotationSupport.isAnnotated(context.getTestClass(), OnMongo.class)) {
+    if (isMarked(context, OnMongo.class)) {
       return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class);
     }
-    if (AnnotationSupport.isAnnotated(context.getTestClass(), OnCassandra.class)) {
+    if (isMarked(context, OnCassandra.class)) {
       return store.getOrComputeIfAbsent("cassandra", key -> Fixture.onCassandra(), Fixture.class);
     }
     return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.class);
+  }
+
+  private static boolean isMarked(ExtensionContext context, Class<? extends Annotation> marker) {
+    return AnnotationSupport.findAnnotation(
+            context.getRequiredTestClass(), marker, context.getEnclosingTestClasses())
+        .isPresent();
   }
 
   /** Builds an SDK client with retries disabled, so that tests see every error. */

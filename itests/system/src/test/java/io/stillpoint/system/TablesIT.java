@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import static io.stillpoint.system.Clients.retryOn503;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -98,15 +99,19 @@ class TablesIT {
   void keepsConcurrentTagChanges() throws Exception {
     String arn = createActive("tables-tags");
     Clients.runConcurrently(
-        3, i -> client.tagResource(r -> r.resourceArn(arn).tags(List.of(tag("k" + i, "v")))));
-    client.tagResource(r -> r.resourceArn(arn).tags(tag("k1", "")));
-    client.untagResource(r -> r.resourceArn(arn).tagKeys("k2", "absent"));
+        3,
+        i ->
+            retryOn503(
+                () ->
+                    client.tagResource(r -> r.resourceArn(arn).tags(List.of(tag("k" + i, "v"))))));
+    retryOn503(() -> client.tagResource(r -> r.resourceArn(arn).tags(tag("k1", ""))));
+    retryOn503(() -> client.untagResource(r -> r.resourceArn(arn).tagKeys("k2", "absent")));
     var tooMany = IntStream.range(0, 49).mapToObj(i -> tag("more" + i, "")).toList();
     assertEquals(
         400,
         assertThrows(
                 DynamoDbException.class,
-                () -> client.tagResource(r -> r.resourceArn(arn).tags(tooMany)))
+                () -> retryOn503(() -> client.tagResource(r -> r.resourceArn(arn).tags(tooMany))))
             .statusCode());
 
     assertEquals(

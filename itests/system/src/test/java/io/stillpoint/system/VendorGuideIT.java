@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.postgres.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,9 +111,7 @@ class VendorGuideIT {
    * Links the scripts and examples into a temporary checkout, next to which the guide can write.
    */
   private void prepare() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = Integer.toString(free.getLocalPort());
-    }
+    port = Integer.toString(Ports.free());
     checkout = folder.resolve("stillpoint");
     linkAll(ROOT.resolve("bin"), checkout.resolve("bin"), "");
     link(ROOT.resolve("examples"), checkout.resolve("examples"));

@@ -13,23 +13,23 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 public final class Waits {
   private Waits() {}
 
-  /** Makes an SDK waiter poll every 25 ms, instead of every 20 s, for at most 30 s. */
+  /** Makes an SDK waiter poll every 25 ms, instead of every 20 s, for two minutes. */
   public static WaiterOverrideConfiguration fastPolling() {
     return WaiterOverrideConfiguration.builder()
         .maxAttempts(Integer.MAX_VALUE)
-        .waitTimeout(Duration.ofSeconds(30))
+        .waitTimeout(Duration.ofMinutes(2))
         .backoffStrategyV2(BackoffStrategy.fixedDelayWithoutJitter(Duration.ofMillis(25)))
         .build();
   }
 
-  /** Polls until the condition holds, and fails after 20 seconds. */
+  /** Polls until the condition holds, and fails after two minutes. */
   public static void until(String description, BooleanSupplier condition) {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("timed out after 20 s waiting until " + description);
+        throw new AssertionError("timed out after two minutes waiting until " + description);
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 

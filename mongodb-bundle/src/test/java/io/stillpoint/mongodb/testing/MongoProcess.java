@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -41,8 +42,14 @@ public final class MongoProcess implements AutoCloseable {
   private Process supervisor;
 
   private MongoProcess(Path executable, List<String> options) {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
+    // The kernel could give a port of the ephemeral range to another socket during a restart.
+    port =
+        ThreadLocalRandom.current()
+            .ints(100, 30_000, 32_768)
+            .filter(MongoProcess::isFree)
+            .findFirst()
+            .orElseThrow();
+    try {
       folder =
           Files.createTempDirectory(
               Files.createDirectories(Path.of("target", "mongodb-servers").toAbsolutePath()), "");
@@ -63,6 +70,14 @@ public final class MongoProcess implements AutoCloseable {
         MongoClients.create(
             uri() + "/?directConnection=true&serverSelectionTimeoutMS=10000&socketTimeoutMS=60000");
     start();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (IOException inUse) {
+      return false;
+    }
   }
 
   /**

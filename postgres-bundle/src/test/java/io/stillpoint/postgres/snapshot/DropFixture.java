@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
@@ -137,5 +138,14 @@ final class DropFixture {
 
   static long millisSince(long nanos) {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+  }
+
+  /** Limits a duration in a soak or a run of selected mutants. Tag the test {@code speed}. */
+  static void assertFasterThan(long limitMillis, long startNanos, String message) {
+    long millis = millisSince(startNanos);
+    if (Boolean.getBoolean("stillpoint.speed")
+        || System.getProperty("stillpoint.mutants") != null) {
+      assertTrue(millis < limitMillis, message + "; seen: " + millis + " ms");
+    }
   }
 }

@@ -135,6 +135,7 @@ class OpenAndDeleteTest {
   @Test
   @Tag("DROP-1")
   @Tag("DROP-6")
+  @Tag("speed")
   void staysDeletingUntilSnapshotEnds() throws Exception {
     StoredTable table = fixture.create("Cities");
     fixture.load(table, 0, 100, 10);
@@ -143,10 +144,8 @@ class OpenAndDeleteTest {
     items.next();
     long startNanos = System.nanoTime();
     StoredTable deleting = delete(table).orElseThrow();
-    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-    assertTrue(
-        millis < 900,
-        () -> "[DROP-1/at-once] a delete does not wait for a reader; seen: " + millis + " ms");
+    DropFixture.assertFasterThan(
+        900, startNanos, "[DROP-1/at-once] a delete does not wait for a reader");
     assertEquals(TableState.DELETING, deleting.state());
     assertEquals(Optional.of(deleting), delete(table), "deleting it again changes nothing");
     assertThrows(TableInUseException.class, () -> fixture.open("Cities"));
@@ -160,6 +159,7 @@ class OpenAndDeleteTest {
   /** The check for readers must find it, so that the delete does not wait for the lock timeout. */
   @Test
   @Tag("DROP-1")
+  @Tag("speed")
   void defersImmediatelyForIndexReader() throws Exception {
     StoredTable table = fixture.create("Cities");
     try (Connection reader = TestServer.connect(fixture.database);
@@ -168,13 +168,8 @@ class OpenAndDeleteTest {
       statement.execute("LOCK TABLE " + TableFixture.relation(table, 16) + " IN ACCESS SHARE MODE");
       long startNanos = System.nanoTime();
       assertEquals(TableState.DELETING, delete(table).orElseThrow().state());
-      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-      assertTrue(
-          millis < 900,
-          () ->
-              "[DROP-1/index-reader] a delete does not wait for an index reader; seen: "
-                  + millis
-                  + " ms");
+      DropFixture.assertFasterThan(
+          900, startNanos, "[DROP-1/index-reader] a delete does not wait for an index reader");
       reader.rollback();
     }
     awaitDeleted(table.id());

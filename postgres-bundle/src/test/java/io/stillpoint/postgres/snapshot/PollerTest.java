@@ -253,6 +253,7 @@ class PollerTest {
   /** The poller never waits for a blocked table, so one table cannot delay another. */
   @Test
   @Tag("DROP-7")
+  @Tag("speed")
   void dropsReleasedTableWhileOthersAreBlocked() throws Exception {
     start(StepListener.NONE.dropRetryInterval());
     List<StoredTable> tables = new ArrayList<>();
@@ -274,12 +275,8 @@ class PollerTest {
       drops.awaitPoller(
           state -> state.passes() >= passes + 2 && state.deferred().size() == 4,
           "[DROP-7/no-wait] every pass checks every blocked table");
-      long millis = DropFixture.millisSince(startNanos);
-      assertTrue(
-          millis < 3_900,
-          () ->
-              "[DROP-7/no-wait] the poller skips a blocked table without waiting; two passes took "
-                  + millis);
+      DropFixture.assertFasterThan(
+          3_900, startNanos, "[DROP-7/no-wait] two passes skip a blocked table without waiting");
       readers.get(2).rollback();
       drops.awaitDeleted(
           tables.get(2).id(),

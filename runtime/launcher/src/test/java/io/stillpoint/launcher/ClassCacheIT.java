@@ -39,6 +39,7 @@ class ClassCacheIT {
   }
 
   @Test
+  @Tag("slow")
   void concurrentRunsCreateOneArchiveThatServersUse() throws Exception {
     StillpointProcess other = stillpoint.start("cache-classes");
     cacheClasses();

@@ -60,7 +60,9 @@ class BulkheadsIT {
                     "stillpoint.cfg",
                     List.of(FaultyInstance.placementRule("hanging"))));
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Duration.ofSeconds(30), CLIENTS);
-        TableWorkload healthy = TableWorkload.start(server, "ours", 8)) {
+        TableWorkload healthy =
+            TableWorkload.start(
+                server.endpoint(), "ours", TableWorkload.plan(8).withPerSecond(0))) {
       FaultyInstance hanging = new FaultyInstance(server, sdk, "hanging").installWithTable(files);
       waitOnePhase();
       List<long[]> rounds = new ArrayList<>();

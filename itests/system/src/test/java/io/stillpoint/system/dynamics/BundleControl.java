@@ -107,7 +107,7 @@ final class BundleControl {
       }
       RecordMethodCaches.evict();
       System.gc();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
     }
   }
 

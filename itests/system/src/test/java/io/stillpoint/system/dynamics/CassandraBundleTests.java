@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 public abstract class CassandraBundleTests {
   private static final String JAR = "bundles/2-storage/stillpoint-cassandra.jar";
-  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 2);
+  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 1);
 
   private final String keyspace = CassandraTestServer.newKeyspace();
 

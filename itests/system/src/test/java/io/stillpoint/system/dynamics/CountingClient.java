@@ -1,5 +1,6 @@
 package io.stillpoint.system.dynamics;
 
+import io.stillpoint.system.Waits;
 import io.stillpoint.tck.history.Operation;
 import io.stillpoint.tck.history.Operation.Write;
 import io.stillpoint.tck.history.Outcome;
@@ -9,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts a workload's outcomes, so that a test can wait for progress. */
 final class CountingClient implements Client {
+  /** Number of operations to wait for between the steps of a test. */
+  private static final int STEP = 200;
+
   private final Client client;
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong completed = new AtomicLong();
@@ -22,9 +26,19 @@ final class CountingClient implements Client {
     return acknowledged.get();
   }
 
-  /** Returns the number of completed operations, whatever their outcome. */
-  long completed() {
-    return completed.get();
+  /** Waits for another {@link #STEP} successful operations. */
+  void awaitAcknowledged() {
+    await(acknowledged, "were acknowledged");
+  }
+
+  /** Waits for another {@link #STEP} operations with any outcome. */
+  void awaitCompleted() {
+    await(completed, "ended");
+  }
+
+  private static void await(AtomicLong count, String outcome) {
+    long target = count.get() + STEP;
+    Waits.until(STEP + " operations " + outcome, () -> count.get() >= target);
   }
 
   @Override

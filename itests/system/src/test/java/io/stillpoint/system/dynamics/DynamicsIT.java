@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;
-import io.stillpoint.system.Waits;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.History;
@@ -13,7 +12,6 @@ import io.stillpoint.tck.history.Outcome;
 import io.stillpoint.tck.history.check.Dump;
 import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.TableModel;
-import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
@@ -40,12 +38,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("SNAP-8")
 @Tag("cycles")
 class DynamicsIT {
-  private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 2);
+  private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 1);
   private static final int CONNECTIONS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
-  /** Number of operations to wait for between steps. */
-  private static final int STEP = 200;
 
   /** More than one snapshot page, so that an open snapshot still has items to fetch. */
   private static final int ITEMS = 3_000;
@@ -130,11 +125,7 @@ class DynamicsIT {
       CountingClient client = new CountingClient(new SdkClient(sdk, loaded));
       try (Workload load =
           Workload.start(
-              LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS),
-              client,
-              history,
-              process,
-              loaded.name())) {
+              TableWorkload.plan(CONNECTIONS), client, history, process, loaded.name())) {
         for (int i = 0; i < cycles; i++) {
           cycle(client, Files.createDirectories(exports.resolve(process + i)));
         }
@@ -161,33 +152,24 @@ class DynamicsIT {
   }
 
   private void cycle(CountingClient client, Path folder) throws Exception {
-    awaitAcknowledged(client);
+    client.awaitAcknowledged();
     HeldSnapshots stopped =
         HeldSnapshots.open(
             server.context(), "local", idle.name(), Files.createDirectory(folder.resolve("a")));
     bundle.stop();
     long from = System.nanoTime();
-    long ended = client.completed();
-    Waits.until(
-        STEP + " operations completed while the bundle is stopped",
-        () -> client.completed() - ended >= STEP);
+    client.awaitCompleted();
     downtime.add(from, System.nanoTime());
     bundle.start();
     bundle.awaitServing();
     assertSnapshotsEnded(stopped);
-    awaitAcknowledged(client);
+    client.awaitAcknowledged();
     HeldSnapshots refreshed =
         HeldSnapshots.open(
             server.context(), "local", idle.name(), Files.createDirectory(folder.resolve("b")));
     bundle.refresh();
     assertSnapshotsEnded(refreshed);
-    awaitAcknowledged(client);
-  }
-
-  private static void awaitAcknowledged(CountingClient client) {
-    long before = client.acknowledged();
-    Waits.until(
-        STEP + " operations were acknowledged", () -> client.acknowledged() - before >= STEP);
+    client.awaitAcknowledged();
   }
 
   private void assertSnapshotsEnded(HeldSnapshots held) throws Exception {

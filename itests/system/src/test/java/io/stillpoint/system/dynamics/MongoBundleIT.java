@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MongoBundleIT {
   private static final String BUNDLE = "io.stillpoint.mongodb";
   private static final String JAR = "bundles/2-storage/stillpoint-mongodb.jar";
-  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 2);
+  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 1);
   private static final int CONNECTIONS = 8;
 
   private final String database = MongoTestServer.createDatabase();
@@ -46,6 +46,7 @@ class MongoBundleIT {
   @Tag("RT-2")
   @Tag("RT-3")
   @Tag("cycles")
+  @Tag("slow")
   void installsAndUpdatesUnderLoadWithoutLeaks(@TempDir Path jars) throws Exception {
     ProcessResources resources = new ProcessResources();
     config.put("stillpoint.cfg", List.of("place.documents=mongo"));
@@ -90,6 +91,7 @@ class MongoBundleIT {
 
   @Test
   @Tag("RT-5")
+  @Tag("slow")
   void swapsToMongoAndBackUnderLoad() throws Exception {
     // Unpaced writers starve mongod on a small machine. SwapThrottlingTest covers overload.
     LoadPlan plan = LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS).withPerSecond(100);

@@ -5,22 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
-import io.stillpoint.system.Waits;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.TableModel;
-import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.SdkTable;
 import io.stillpoint.tck.history.load.Workload;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,9 +31,6 @@ class SwapIT {
   private static final int ITEMS = 2_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Number of operations to wait for between swaps. */
-  private static final int STEP = 200;
-
   private final List<String> databases =
       List.of(
           TestServer.createDatabase(), TestServer.createDatabase(), TestServer.createDatabase());
@@ -50,42 +43,11 @@ class SwapIT {
 
   private ServerProcess startServer(Path data, String home)
       throws IOException, InterruptedException {
-    Path etc = Files.createDirectories(data.resolve("etc"));
-    for (Map.Entry<String, List<String>> file :
-        PostgresServers.threeInstanceConfig(home, databases).entrySet()) {
-      Files.write(etc.resolve(file.getKey()), file.getValue());
-    }
-    return ServerProcess.start(data);
-  }
-
-  private static void awaitInstance(ServerProcess server, String instance) {
-    Waits.until(
-        instance + " serves",
-        () -> {
-          try {
-            return server
-                .command("backend:list")
-                .lines()
-                .anyMatch(row -> row.startsWith(instance + " ") && row.contains("SERVING"));
-          } catch (IOException | InterruptedException e) {
-            throw new AssertionError(e);
-          }
-        });
+    return ServerProcess.start(data, PostgresServers.threeInstanceConfig(home, databases));
   }
 
   private Workload load(CountingClient client, String process, String table) {
-    return Workload.start(
-        LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS),
-        client,
-        history,
-        process,
-        table);
-  }
-
-  private static void awaitAcknowledged(CountingClient client) {
-    long before = client.acknowledged();
-    Waits.until(
-        STEP + " operations were acknowledged", () -> client.acknowledged() - before >= STEP);
+    return Workload.start(TableWorkload.plan(CONNECTIONS), client, history, process, table);
   }
 
   private static void swapTo(ServerProcess server, String to) throws Exception {
@@ -121,26 +83,43 @@ class SwapIT {
   }
 
   @Test
-  void swapsFromSqliteToPostgresAndBackUnderLoad(@TempDir Path data) throws Exception {
+  void swapsToPostgresAndBackUnderLoad(@TempDir Path data) throws Exception {
+    try (ServerProcess server = startServer(data, "local");
+        TableWorkload load =
+            TableWorkload.start(
+                server.endpoint(), "load", TableWorkload.plan(8).withPerSecond(100))) {
+      server.awaitServing("pg");
+      load.awaitAcknowledged();
+      swapTo(server, "pg");
+      load.awaitAcknowledged();
+      server.command("swap:back", "load");
+      assertCutOver(server, "local");
+      load.finishAndCheck();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void swapsThroughBothPostgresLayoutsUnderLoad(@TempDir Path data) throws Exception {
     try (ServerProcess server = startServer(data, "local");
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, CONNECTIONS)) {
-      awaitInstance(server, "pg");
-      awaitInstance(server, "apart");
+      server.awaitServing("pg");
+      server.awaitServing("apart");
       TableModel table = SdkTable.create(sdk, "load", TIMEOUT);
       Workloads.preload(sdk, table, history, ITEMS);
       CountingClient client = new CountingClient(new SdkClient(sdk, table));
       try (Workload load = load(client, "first", table.name())) {
-        awaitAcknowledged(client);
+        client.awaitAcknowledged();
         swapTo(server, "pg");
-        awaitAcknowledged(client);
+        client.awaitAcknowledged();
         finish(server);
         swapTo(server, "apart");
-        awaitAcknowledged(client);
+        client.awaitAcknowledged();
         server.command("swap:back", "load");
         assertCutOver(server, "pg");
         finish(server);
         swapTo(server, "local");
-        awaitAcknowledged(client);
+        client.awaitAcknowledged();
         load.stop();
         load.await(Workloads.TIMEOUT);
       }
@@ -156,22 +135,22 @@ class SwapIT {
         ServerProcess other = startServer(two, "pg");
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, CONNECTIONS);
         DynamoDbClient otherSdk = SdkClient.connect(other.endpoint(), TIMEOUT, CONNECTIONS)) {
-      awaitInstance(server, "apart");
-      awaitInstance(other, "apart");
+      server.awaitServing("apart");
+      other.awaitServing("apart");
       TableModel table = SdkTable.create(sdk, "load", TIMEOUT);
       Workloads.preload(sdk, table, history, ITEMS);
       CountingClient client = new CountingClient(new SdkClient(sdk, table));
       CountingClient otherClient = new CountingClient(new SdkClient(otherSdk, table));
       try (Workload load = load(client, "first", table.name());
           Workload otherLoad = load(otherClient, "second", table.name())) {
-        awaitAcknowledged(otherClient);
+        otherClient.awaitAcknowledged();
         swapTo(server, "apart");
-        awaitAcknowledged(client);
-        awaitAcknowledged(otherClient);
+        client.awaitAcknowledged();
+        otherClient.awaitAcknowledged();
         other.command("swap:back", "load");
         assertCutOver(other, "pg");
-        awaitAcknowledged(client);
-        awaitAcknowledged(otherClient);
+        client.awaitAcknowledged();
+        otherClient.awaitAcknowledged();
         load.stop();
         otherLoad.stop();
         load.await(Workloads.TIMEOUT);

@@ -3,7 +3,6 @@ package io.stillpoint.system.dynamics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.Waits;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.Entry;
 import io.stillpoint.tck.history.History;
@@ -25,9 +24,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 public final class TableWorkload implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Number of operations to wait for between the steps of a test. */
-  private static final int STEP = 200;
-
   private final DynamoDbClient sdk;
   private final TableModel table;
   private final History history;
@@ -42,13 +38,21 @@ public final class TableWorkload implements AutoCloseable {
     load = Workload.start(plan, client, history, "load", table.name());
   }
 
+  /**
+   * Returns an endless plan. Outside a soak it is paced, to leave the processors to other tests.
+   */
+  static LoadPlan plan(int connections) {
+    int perSecond = Integer.getInteger("stillpoint.rounds", 1) > 1 ? 0 : 300;
+    return LoadPlan.standard(Long.MAX_VALUE).withThreads(connections).withPerSecond(perSecond);
+  }
+
   /** Creates the table and starts the workload. */
   public static TableWorkload start(FelixServer server, String name, int connections) {
     return start(server.endpoint(), name, connections);
   }
 
   public static TableWorkload start(URI endpoint, String name, int connections) {
-    return start(endpoint, name, LoadPlan.standard(Long.MAX_VALUE).withThreads(connections));
+    return start(endpoint, name, plan(connections));
   }
 
   static TableWorkload start(URI endpoint, String name, LoadPlan plan) {
@@ -56,20 +60,14 @@ public final class TableWorkload implements AutoCloseable {
     return new TableWorkload(sdk, SdkTable.create(sdk, name, TIMEOUT), plan);
   }
 
-  /** Waits for another {@link #STEP} successful operations. */
+  /** Waits for some more successful operations. */
   public void awaitAcknowledged() {
-    long before = client.acknowledged();
-    Waits.until(
-        STEP + " operations on " + table.name() + " were acknowledged",
-        () -> client.acknowledged() - before >= STEP);
+    client.awaitAcknowledged();
   }
 
-  /** Waits for another {@link #STEP} operations with any outcome. */
+  /** Waits for some more operations with any outcome. */
   void awaitCompleted() {
-    long before = client.completed();
-    Waits.until(
-        STEP + " operations on " + table.name() + " ended",
-        () -> client.completed() - before >= STEP);
+    client.awaitCompleted();
   }
 
   List<Entry> entries() {

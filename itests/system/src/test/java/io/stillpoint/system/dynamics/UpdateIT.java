@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;
-import io.stillpoint.system.Waits;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.Entry;
 import io.stillpoint.tck.history.History;
@@ -39,7 +38,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("RT-3")
 @Tag("cycles")
 class UpdateIT {
-  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 2);
+  private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 1);
 
   /**
    * Limits the updates that follow {@link #UPDATES} while no update has met a request in flight.
@@ -49,9 +48,6 @@ class UpdateIT {
 
   private static final int CONNECTIONS = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
-  /** Number of operations to wait for before and after each update. */
-  private static final int STEP = 200;
 
   private static final String SQLITE = "io.stillpoint.sqlite";
   private static final String CHANGE = "io.stillpoint.plugins.PluginChange";
@@ -105,18 +101,12 @@ class UpdateIT {
             history,
             process,
             table.name())) {
-      awaitAcknowledged(client);
+      client.awaitAcknowledged();
       steps.run(client);
-      awaitAcknowledged(client);
+      client.awaitAcknowledged();
       load.stop();
       load.await(Workloads.TIMEOUT);
     }
-  }
-
-  private static void awaitAcknowledged(CountingClient client) {
-    long before = client.acknowledged();
-    Waits.until(
-        STEP + " operations were acknowledged", () -> client.acknowledged() - before >= STEP);
   }
 
   @Test
@@ -165,7 +155,7 @@ class UpdateIT {
     updates++;
     inFlight += (int) change.call("callsInFlight");
     suspended += (int) change.call("callsParked");
-    awaitAcknowledged(client);
+    client.awaitAcknowledged();
   }
 
   private List<Entry> clientErrors() {

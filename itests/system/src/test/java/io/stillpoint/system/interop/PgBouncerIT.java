@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.postgres.Ports;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.TestServer;
 import io.stillpoint.system.FelixServer;
@@ -11,8 +12,6 @@ import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.Waits;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -122,10 +121,7 @@ class PgBouncerIT {
 
   /** Starts PgBouncer with default settings apart from those given, and returns its port. */
   private int startPgBouncer(String settings) throws IOException {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = Ports.free();
     // PgBouncer refuses to run as root.
     String user = System.getProperty("user.name").equals("root") ? "user = nobody" : "";
     Path config =

@@ -2,8 +2,7 @@ package io.stillpoint.system.interop;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.stillpoint.postgres.Ports;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +27,7 @@ class ProductionGuideIT {
         Files.copy(archive, folder.resolve(archive.getFileName()));
       }
     }
-    String port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = Integer.toString(free.getLocalPort());
-    }
+    String port = Integer.toString(Ports.free());
     String script =
         Pattern.compile("(?s)```sh\n(.*?)```")
             .matcher(Files.readString(ROOT.resolve("docs/operating/production.md")))

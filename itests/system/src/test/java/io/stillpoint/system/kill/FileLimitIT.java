@@ -31,6 +31,7 @@ class FileLimitIT {
       "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
   @Test
+  @Tag("slow")
   void reservesFileDescriptorsForDatabasesAndShell(@TempDir Path data) throws Exception {
     int queue = Integer.parseInt(Files.readAllLines(BACKLOG_LIMIT).get(0));
     assumeTrue(

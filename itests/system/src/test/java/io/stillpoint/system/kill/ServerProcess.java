@@ -2,12 +2,10 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.postgres.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -86,21 +83,9 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
-  /**
-   * Returns a free port below the ephemeral range. The kernel could give one from that range to
-   * another test's socket while the server is starting or stopped.
-   */
+  /** Returns a port that stays free while a server is starting or stopped. */
   public static int freePort() throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-      try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return free.getLocalPort();
-      } catch (BindException inUse) {
-        if (attempt == 100) {
-          throw inUse;
-        }
-      }
-    }
+    return Ports.free();
   }
 
   public URI endpoint() {

@@ -159,6 +159,7 @@ class SmallHeapIT {
   }
 
   @Test
+  @Tag("slow")
   void largeBatchesShareMemoryBudget() throws Exception {
     List<Callable<Set<Integer>>> clients = new ArrayList<>();
     for (int c = 0; c < 16; c++) {

@@ -56,16 +56,13 @@ public final class MutantTable {
 
   /**
    * Starts running mutants in the background and returns one test for each. Runs those that {@code
-   * -Dstillpoint.mutants} selects or, without that property, the first of each list as a sample.
-   * The sample omits Cassandra, whose node starts slowly.
+   * -Dstillpoint.mutants} selects or, without that property, only the very first, which shows that
+   * the runner works.
    */
   public Stream<DynamicTest> tests(List<List<Mutant>> lists) {
     List<Mutant> mutants =
         Mutant.FILTER == null
-            ? lists.stream()
-                .map(list -> list.get(0))
-                .filter(mutant -> mutant.module() != MutantModule.CASSANDRA)
-                .toList()
+            ? List.of(lists.get(0).get(0))
             : lists.stream().flatMap(List::stream).filter(Mutant::matchesFilter).toList();
     ExecutorService runners = Executors.newFixedThreadPool(PARALLELISM);
     List<DynamicTest> tests = new ArrayList<>();

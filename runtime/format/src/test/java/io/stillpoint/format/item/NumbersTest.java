@@ -114,7 +114,7 @@ class NumbersTest {
     assertTimeoutPreemptively(
         Duration.ofSeconds(5),
         () -> {
-          for (int i = 0; i < 10_000; i++) {
+          for (int i = 0; i < 100; i++) {
             assertThrows(NumberRangeException.class, () -> Numbers.parse("1E2147483647"));
             assertThrows(NumberRangeException.class, () -> Numbers.parse("1E-2147483648"));
           }

@@ -111,6 +111,7 @@ class IndexBackfillTest {
   }
 
   @Test
+  @Tag("slow")
   void detectsBackendWithoutRevisionFence() {
     assertBroken(null);
   }

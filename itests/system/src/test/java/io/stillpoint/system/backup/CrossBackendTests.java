@@ -25,15 +25,15 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * Restores backups across the four backends: around a ring by default, and for all 16 pairs in a
- * soak.
+ * soak. CassandraIT runs this on its node.
  */
 @Tag("BKP-5")
 @Tag("restores")
-class CrossBackendIT {
+public abstract class CrossBackendTests {
   private static final List<String> INSTANCES = List.of("local", "pg", "mongo", "ring");
 
   @Test
-  void restoresIntoOtherBackends(@TempDir Path data) throws Exception {
+  protected void restoresIntoOtherBackends(@TempDir Path data) throws Exception {
     String mongo = MongoTestServer.createDatabase();
     String postgres = TestServer.createDatabase();
     String keyspace = CassandraTestServer.newKeyspace();
