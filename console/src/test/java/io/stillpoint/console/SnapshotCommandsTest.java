@@ -85,12 +85,12 @@ class SnapshotCommandsTest {
         shell.run("snapshot:export Music /m --rate 500"));
     shell.assertPrints("snapshot:export Music --discard", "Read: 1,200 items");
     shell.assertPrints("snapshot:export --any-order Music /m", "Order: unordered");
-    ExportRequest music = ExportRequest.of("000000000000", "Music", Path.of("/m"));
+
     assertEquals(
         List.of(
-            music.withRateLimit(500),
+            new ExportRequest("000000000000", "Music", Path.of("/m"), 500, false, false),
             ExportRequest.of("000000000000", "Music", null),
-            music.inAnyOrder()),
+            new ExportRequest("000000000000", "Music", Path.of("/m"), 0, true, false)),
         requests);
   }
 

@@ -28,19 +28,4 @@ public record ExportRequest(
   public static ExportRequest of(String account, String table, Path file) {
     return new ExportRequest(account, table, file, 0, false, false);
   }
-
-  /** Returns a copy with the given rate limit. */
-  public ExportRequest withRateLimit(long itemsPerSecond) {
-    return new ExportRequest(account, table, file, itemsPerSecond, anyOrder, logical);
-  }
-
-  /** Returns a copy that uses the backend's fastest read order. */
-  public ExportRequest inAnyOrder() {
-    return new ExportRequest(account, table, file, itemsPerSecond, true, logical);
-  }
-
-  /** Returns a request for a logical copy. */
-  public ExportRequest asLogicalCopy() {
-    return new ExportRequest(account, table, file, itemsPerSecond, anyOrder, true);
-  }
 }

@@ -193,7 +193,9 @@ class SnapshotAdminTest {
         assertThrows(AdminException.class, () -> snapshots.export(request, progress -> true))
             .getMessage();
     assertTrue(refusal.contains("--logical"), refusal);
-    ExportSummary done = snapshots.export(request.asLogicalCopy(), progress -> true);
+    ExportSummary done =
+        snapshots.export(
+            new ExportRequest(ACCOUNT, "Numbers", null, 0, false, true), progress -> true);
     assertEquals(3000, done.items());
     assertEquals("logical copy (not of one instant)", done.marker());
   }
@@ -245,7 +247,8 @@ class SnapshotAdminTest {
     snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", sorted), progress -> true);
     Path file = folder.resolve("numbers.jsonl");
     ExportSummary done =
-        snapshots.export(ExportRequest.of(ACCOUNT, "Numbers", file).inAnyOrder(), progress -> true);
+        snapshots.export(
+            new ExportRequest(ACCOUNT, "Numbers", file, 0, true, false), progress -> true);
     List<String> lines = Files.readAllLines(file);
     assertEquals("{\"Item\":{\"n\":{\"N\":\"1919\"}}}", lines.get(1), "the second that was loaded");
     assertEquals(Set.copyOf(Files.readAllLines(sorted)), Set.copyOf(lines));
@@ -299,7 +302,7 @@ class SnapshotAdminTest {
     return threads.submit(
         () ->
             snapshots.export(
-                ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).withRateLimit(100),
+                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 100, false, false),
                 progress -> true));
   }
 
@@ -349,7 +352,7 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a")).withRateLimit(500),
+                    new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false),
                     progress -> {
                       seen.add(progress);
                       return false;
@@ -404,7 +407,7 @@ class SnapshotAdminTest {
             AdminException.class,
             () ->
                 snapshots.export(
-                    ExportRequest.of(ACCOUNT, "Numbers", file).withRateLimit(2000),
+                    new ExportRequest(ACCOUNT, "Numbers", file, 2000, false, false),
                     progress -> write(file, "another's")));
     assertTrue(rejected.getMessage().contains("exists; choose another"), rejected.getMessage());
     assertEquals("another's", Files.readString(file));
