@@ -30,8 +30,11 @@ import io.stillpoint.console.health.HealthCheckCommand;
 import io.stillpoint.console.key.KeyCreate;
 import io.stillpoint.console.key.KeyList;
 import io.stillpoint.console.key.KeyRevoke;
+import io.stillpoint.console.key.MasterKeyRotate;
+import io.stillpoint.console.server.HomeMove;
 import io.stillpoint.console.server.PollerStatusCommand;
 import io.stillpoint.console.server.PollerWake;
+import io.stillpoint.console.server.ServerList;
 import io.stillpoint.console.server.ServerStop;
 import io.stillpoint.console.snapshot.SnapshotClose;
 import io.stillpoint.console.snapshot.SnapshotExport;
@@ -91,13 +94,16 @@ public final class GogoCommands {
           ContractRun.class,
           HealthCheckCommand.class,
           Help.class,
+          HomeMove.class,
           JobCancel.class,
           JobList.class,
           KeyCreate.class,
           KeyList.class,
           KeyRevoke.class,
+          MasterKeyRotate.class,
           PollerStatusCommand.class,
           PollerWake.class,
+          ServerList.class,
           ServerStop.class,
           SnapshotClose.class,
           SnapshotExport.class,

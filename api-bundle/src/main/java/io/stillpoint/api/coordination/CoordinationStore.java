@@ -2,6 +2,7 @@ package io.stillpoint.api.coordination;
 
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -45,5 +46,10 @@ public interface CoordinationStore {
   /** Returns whether another server currently has this store open. */
   default boolean hasOtherServers(Deadline deadline) {
     return false;
+  }
+
+  /** Returns the facet that a store needs to be the source or target of a move (COORD-11). */
+  default Optional<StoreTransfer> transfer() {
+    return Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.console.health;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.console.probe.Probe;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Servers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,10 +26,10 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * fails. Thread-safe.
  */
 @Component(
-    service = HealthMonitor.class,
+    service = {HealthMonitor.class, Servers.HealthSource.class},
     // Without its checks, a starting or stopping server would look healthy.
     reference = @Reference(name = "builtIn", service = ServerChecks.class))
-public final class HealthMonitor {
+public final class HealthMonitor implements Servers.HealthSource {
   /** The tag of checks whose failure only a restart can fix. */
   public static final String LIVE = "live";
 
@@ -74,6 +75,18 @@ public final class HealthMonitor {
   /** Returns results of all checks that are at most 10 seconds old. */
   public List<CheckResult> recentResults() {
     return run(check -> true, MAX_AGE, MONITORING_TIMEOUT);
+  }
+
+  @Override
+  public Servers.Health health() {
+    List<CheckResult> bad = recentResults().stream().filter(result -> !result.ok()).toList();
+    return new Servers.Health(
+        bad.stream()
+            .map(CheckResult::status)
+            .max(Comparator.naturalOrder())
+            .orElse(CheckResult.Status.OK)
+            .name(),
+        bad.stream().map(result -> result.check() + ": " + result.detail()).toList());
   }
 
   private List<CheckResult> run(Predicate<Check> selected, Duration maxAge, Duration timeout) {

@@ -6,16 +6,19 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
+import io.stillpoint.api.coordination.StoreTransfer;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.MembershipLock;
 import io.stillpoint.support.coordination.EpochSql;
+import io.stillpoint.support.coordination.TransferSql;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Implements the metadata store on the instance's catalog database. */
-public final class PostgresCoordination implements CoordinationStore {
+public final class PostgresCoordination implements CoordinationStore, StoreTransfer {
   private final Supplier<Databases> databases;
   private final VersionedKeyValueStore revisions;
   private final Intents intents;
@@ -86,5 +89,28 @@ public final class PostgresCoordination implements CoordinationStore {
   @Override
   public boolean hasOtherServers(Deadline deadline) {
     return databases.get().catalog().read(MembershipLock::hasOtherServers, deadline);
+  }
+
+  @Override
+  public Optional<StoreTransfer> transfer() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Contents export(Deadline deadline) {
+    return databases.get().catalog().read(TransferSql::export, deadline);
+  }
+
+  @Override
+  public void replace(Contents contents, Deadline deadline) {
+    String raise =
+        "INSERT INTO revision_ledger OVERRIDING SYSTEM VALUE"
+            + " SELECT setval(name, greatest(nextval(name), ?)), '', '', 'transfer'"
+            + " FROM pg_get_serial_sequence('revision_ledger', 'revision') name";
+    databases
+        .get()
+        .catalog()
+        .write(
+            session -> TransferSql.replace(session, contents, PostgresJobs.NOW, raise), deadline);
   }
 }

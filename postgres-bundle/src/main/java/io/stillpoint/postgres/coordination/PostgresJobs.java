@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 final class PostgresJobs implements JobQueue {
 
   /** The current time. {@code now()} would return the start of the transaction. */
-  private static final String NOW = "clock_timestamp()";
+  static final String NOW = "clock_timestamp()";
 
   private static final String NOW_PLUS_MILLIS = NOW + " + ? * interval '1 millisecond'";
 

@@ -1,7 +1,6 @@
 package io.stillpoint.engine;
 
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TransactionAffinity;
@@ -74,7 +73,7 @@ public final class EngineAssembly implements AutoCloseable {
     TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
     WriteCommitter committer = new WriteCommitter(access.workers());
-    TransactionAffinity affinity = new TransactionAffinity(NameRegistry.on(backends, home), clock);
+    TransactionAffinity affinity = new TransactionAffinity(tables.registry(), clock);
     DataPlane engine =
         new DataPlane(
             new ItemReader(access),

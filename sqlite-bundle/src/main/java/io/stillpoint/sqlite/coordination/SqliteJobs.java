@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class SqliteJobs implements JobQueue {
   /** SQLite's clock in epoch milliseconds. Constant within a statement. */
-  private static final String NOW = "CAST(unixepoch('subsec') * 1000 AS INTEGER)";
+  static final String NOW = "CAST(unixepoch('subsec') * 1000 AS INTEGER)";
 
   /**
    * Matches claimable jobs. The claiming UPDATE repeats it instead of trusting the earlier SELECT.

@@ -7,6 +7,7 @@ import io.stillpoint.tck.coordination.KeyValueContract;
 import io.stillpoint.tck.coordination.OwnershipContract;
 import io.stillpoint.tck.coordination.PublicationsContract;
 import io.stillpoint.tck.coordination.RecoveryContract;
+import io.stillpoint.tck.coordination.TransferContract;
 import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.snapshot.DescriptionContract;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
@@ -114,6 +115,10 @@ public abstract class BackendTck implements BackendSource {
   @Nested
   @Needs(Feature.COORDINATION)
   class IntentRows extends IntentsContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class Transfers extends TransferContract {}
 
   @Nested
   @Needs(Feature.COORDINATION)

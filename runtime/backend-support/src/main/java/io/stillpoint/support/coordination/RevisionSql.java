@@ -13,7 +13,7 @@ import java.util.Optional;
  * after a delete.
  */
 public final class RevisionSql {
-  private static final String SELECT = "SELECT collection, key, revision, value FROM revisions";
+  static final String SELECT = "SELECT collection, key, revision, value FROM revisions";
 
   private RevisionSql() {}
 
@@ -72,7 +72,7 @@ public final class RevisionSql {
         collection + "/" + key + " is at revision " + current, current);
   }
 
-  private static VersionedRow read(ResultSet row) throws SQLException {
+  static VersionedRow read(ResultSet row) throws SQLException {
     return new VersionedRow(
         row.getString(1), row.getString(2), row.getLong(3), SqlSession.bytes(row, 4));
   }

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs statements on a JDBC connection, inside whatever transaction the caller has begun. Not
@@ -28,6 +29,18 @@ public interface SqlSession {
   /** Runs a statement without a result set, and returns the number of changed rows. */
   default int update(String sql, Object... parameters) throws SQLException {
     return withStatement(sql, statement -> bind(statement, parameters).executeUpdate());
+  }
+
+  /** Runs a statement without a result set once for each list of parameters, as one batch. */
+  default void updateAll(String sql, Stream<List<?>> parameters) throws SQLException {
+    withStatement(
+        sql,
+        statement -> {
+          for (List<?> row : parameters.toList()) {
+            bind(statement, row.toArray()).addBatch();
+          }
+          return statement.executeBatch();
+        });
   }
 
   /** Returns all rows of a statement's result. {@code mapper} reads the current row. */

@@ -45,4 +45,11 @@ public interface AccessKeys {
 
   /** Revokes a key, given its name or its access key ID. Idempotent. */
   Summary revoke(String nameOrId);
+
+  /**
+   * Encrypts the secrets under a new master key, provided that every running server has it.
+   *
+   * @return what remains for the operator to do
+   */
+  String rotateMasterKey();
 }

@@ -118,7 +118,7 @@ public final class BackendServices {
     listeners.remove(listener);
   }
 
-  void notifyListeners(String instance) {
+  public void notifyListeners(String instance) {
     listeners.forEach(listener -> listener.accept(instance));
   }
 

@@ -12,6 +12,7 @@ package io.stillpoint.engine.backend;
 public final class Lease<S> implements AutoCloseable {
   private final Registration<S> registration;
   private boolean closed;
+  private Runnable onClose = () -> {};
 
   Lease(Registration<S> registration) {
     this.registration = registration;
@@ -31,12 +32,19 @@ public final class Lease<S> implements AutoCloseable {
     return registration;
   }
 
+  /** Sets an action that {@link #close} runs once, and returns this lease. */
+  public Lease<S> onClose(Runnable action) {
+    onClose = action;
+    return this;
+  }
+
   /** Releases the lease. Idempotent. */
   @Override
   public void close() {
     if (!closed) {
       closed = true;
       registration.gate().exit();
+      onClose.run();
     }
   }
 }

@@ -49,9 +49,12 @@ public final class InstanceIdentities {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceIdentities.class);
 
   /** The row of the metadata store that holds the store's ID. */
-  private static final String COLLECTION = "store";
+  static final String COLLECTION = "store";
 
-  private static final String KEY = "id";
+  static final String KEY = "id";
+
+  /** Followed by an ID, the key of a row that says that the store was moved from that one. */
+  static final String FORMER = "former/";
 
   private final BackendDirectory backends;
   private final NameRegistry registry;
@@ -106,6 +109,9 @@ public final class InstanceIdentities {
   /** Admits or rejects an instance that awaits admission. */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
     InstanceProperties instance = lease.properties();
+    if (folder != null && leadsToStore(instance.name(), deadline)) {
+      registry.locator().locate(instance.name(), deadline);
+    }
     boolean home = folder != null && registry.isHome(instance.name());
     if (home && !homeVerified && !backends.admission().canBeHome(instance.name())) {
       backends.admission().reject(lease, cannotBeHome(instance.name()));
@@ -116,11 +122,16 @@ public final class InstanceIdentities {
         home ? backends.leaseCoordination(instance.name()) : null) {
       problem =
           verify(
+              home,
               instance.name(),
               instance.location(),
               lease.service(),
               store == null ? null : store.service(),
               deadline);
+      if (folder != null && home != registry.isHome(instance.name())) {
+        // The store was located meanwhile, which causes another attempt.
+        return;
+      }
       if (problem.isEmpty() && folder != null) {
         String storeId = store != null ? assignStoreId(store.service(), deadline) : "";
         boolean inUse =
@@ -136,6 +147,27 @@ public final class InstanceIdentities {
         () -> backends.admission().admit(lease));
   }
 
+  /** Returns whether an instance is the home, or has replaced a home that was since restored. */
+  private boolean leadsToStore(String instance, Deadline deadline) {
+    boolean hasStore = backends.admission().canBeHome(instance);
+    if (!hasStore || registry.isHome(instance) || !homeVerified || boundHome().isEmpty()) {
+      return hasStore && registry.isHome(instance);
+    }
+    try (Lease<CoordinationStore> store = backends.leaseCoordination(instance)) {
+      return succeeds(store.service(), boundHome().orElseThrow().store(), deadline)
+          && MoveMarker.read(store.service(), deadline).isEmpty();
+    }
+  }
+
+  /** Records that the metadata store has moved to an instance that is admitted already. */
+  void rebind(String instance, CoordinationStore store, Deadline deadline) {
+    if (folder != null && !registry.isHome(instance) && backends.admission().isAdmitted(instance)) {
+      setHome(instance, assignStoreId(store, deadline));
+      used.add(instance);
+      save();
+    }
+  }
+
   /**
    * Returns why a database cannot be an instance's, or empty if it can. If it can and belongs to no
    * cluster, it joins this one.
@@ -148,11 +180,21 @@ public final class InstanceIdentities {
       StorageEngine storage,
       @Nullable CoordinationStore store,
       Deadline deadline) {
+    return verify(registry.isHome(instance), instance, location, storage, store, deadline);
+  }
+
+  private Optional<String> verify(
+      boolean home,
+      String instance,
+      String location,
+      StorageEngine storage,
+      @Nullable CoordinationStore store,
+      Deadline deadline) {
     if (folder != null) {
       Optional<String> problem =
           unreadable.or(
               () ->
-                  registry.isHome(instance)
+                  home
                       ? storeProblem(instance, location, storage, store, deadline)
                       : tablesProblem(instance, location, storage, deadline));
       if (problem.isPresent()) {
@@ -181,7 +223,7 @@ public final class InstanceIdentities {
     requireNonNull(store, "the home instance has no metadata store");
     boolean same =
         storeId(store, deadline)
-            .map(bound.store()::equals)
+            .map(id -> holds(store, bound.store(), deadline))
             // A backup from before stores had IDs.
             .orElseGet(
                 () ->
@@ -234,7 +276,10 @@ public final class InstanceIdentities {
               .map(
                   bound ->
                       bound.refusal(
-                          requireNonNull(folder), "home=" + instance + " names another instance"))
+                          requireNonNull(folder),
+                          "home="
+                              + instance
+                              + " names another instance (home:move moves the store)"))
               .orElse("home=" + instance + ": the metadata store on '" + home + "' is in use."));
     }
     if (!backends.admission().isAdmitted(instance)) {
@@ -288,6 +333,9 @@ public final class InstanceIdentities {
   public void refresh(Deadline deadline) {
     if (folder == null) {
       return;
+    }
+    try (Lease<CoordinationStore> store = registry.lease()) {
+      MoveMarker.read(store.service(), deadline).ifPresent(marker -> registry.locator().doubt());
     }
     long before = placements.get();
     Set<String> holders =
@@ -386,12 +434,21 @@ public final class InstanceIdentities {
     return !store.keyValues().list(NameRegistry.COLLECTION, "", 1, deadline).isEmpty();
   }
 
-  private static Optional<String> storeId(CoordinationStore store, Deadline deadline) {
+  /** Returns whether a store is the one with an ID, or was moved from it. */
+  static boolean holds(CoordinationStore store, String id, Deadline deadline) {
+    return storeId(store, deadline).equals(Optional.of(id)) || succeeds(store, id, deadline);
+  }
+
+  private static boolean succeeds(CoordinationStore store, String id, Deadline deadline) {
+    return store.keyValues().get(COLLECTION, FORMER + id, deadline).isPresent();
+  }
+
+  static Optional<String> storeId(CoordinationStore store, Deadline deadline) {
     return store.keyValues().get(COLLECTION, KEY, deadline).map(row -> row.value().utf8());
   }
 
   /** Returns the ID of a verified store, after giving it one if necessary. */
-  private String assignStoreId(CoordinationStore store, Deadline deadline) {
+  String assignStoreId(CoordinationStore store, Deadline deadline) {
     Optional<String> existing = storeId(store, deadline);
     if (existing.isPresent()) {
       return existing.get();

@@ -9,12 +9,12 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.time.EngineClock;
-import io.stillpoint.protocol.error.ServiceException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -37,22 +37,41 @@ public final class NameRegistry {
   private final BackendDirectory directory;
   private final Supplier<String> home;
   private final InstanceIdentities identities;
+  private final HomeLocator locator;
 
   @Activate
   public NameRegistry(
       BundleContext context,
       @Reference BackendDirectory directory,
       @Reference SettingsSource settings) {
-    this(directory, () -> settings.current().home(), context.getProperty("stillpoint.data"));
+    this(
+        directory,
+        () -> settings.current().home(),
+        settings::relocateHome,
+        context.getProperty("stillpoint.data"));
   }
 
   private NameRegistry(
-      BackendDirectory directory, Supplier<String> home, @Nullable String dataFolder) {
+      BackendDirectory directory,
+      Supplier<String> home,
+      Consumer<String> relocate,
+      @Nullable String dataFolder) {
     this.directory = directory;
     this.home = home;
     identities =
         new InstanceIdentities(
             directory, this, home, dataFolder == null ? null : Path.of(dataFolder));
+    locator = new HomeLocator(directory, home, relocate, identities);
+    if (dataFolder != null) {
+      directory.services().addListener(this::onInstanceChanged);
+    }
+  }
+
+  private void onInstanceChanged(String instance) {
+    if (isHome(instance) && !directory.isServing(instance)) {
+      // Another server may move the store while this one is cut off.
+      locator.doubt();
+    }
   }
 
   /**
@@ -62,7 +81,17 @@ public final class NameRegistry {
    * @param home supplies the currently configured name of the home instance
    */
   public static NameRegistry on(BackendDirectory directory, Supplier<String> home) {
-    return new NameRegistry(directory, home, null);
+    return new NameRegistry(directory, home, moved -> {}, null);
+  }
+
+  /** Creates a registry outside the OSGi framework that follows a move of the metadata store. */
+  public static NameRegistry on(BackendDirectory directory, SettingsSource settings, Path folder) {
+    return new NameRegistry(
+        directory, () -> settings.current().home(), settings::relocateHome, folder.toString());
+  }
+
+  HomeLocator locator() {
+    return locator;
   }
 
   public EngineClock clock() {
@@ -248,22 +277,16 @@ public final class NameRegistry {
     }
   }
 
-  /** Returns the currently configured name of the home instance. */
+  /** Returns the name of the home instance. */
   public String home() {
     return home.get();
   }
 
-  /** Leases the metadata store. The caller must close the lease. */
+  /**
+   * Leases the metadata store, waiting briefly for a move. The same thread must close the lease.
+   */
   public Lease<CoordinationStore> lease() {
-    String name = home.get();
-    Lease<CoordinationStore> lease = directory.leaseCoordination(name);
-    try {
-      identities.requireVerified(name);
-      return lease;
-    } catch (ServiceException e) {
-      lease.close();
-      throw e;
-    }
+    return locator.lease();
   }
 
   private static String key(String account, String name) {

@@ -126,7 +126,7 @@ public final class RegistryCache {
   /** Returns why the metadata store is unavailable, or empty if it responds. Does not block. */
   public Optional<String> outage() {
     try {
-      registry.lease().close();
+      registry.locator().requireAvailable();
       return Optional.ofNullable(failure);
     } catch (ServiceException e) {
       return Optional.of(Throwables.message(e));

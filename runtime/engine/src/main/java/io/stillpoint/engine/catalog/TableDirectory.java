@@ -82,6 +82,10 @@ public final class TableDirectory {
     return registry.clock().after(maxRouteAge);
   }
 
+  public NameRegistry registry() {
+    return registry;
+  }
+
   public TableLocator locator() {
     return locator;
   }

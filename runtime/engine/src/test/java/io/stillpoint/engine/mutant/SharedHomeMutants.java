@@ -4,11 +4,14 @@ import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;
 
 /**
- * Mutants that mishandle another server's table intents, or delete a table without revalidating.
+ * Mutants that mishandle another server's table intents or a move of the metadata store, or delete
+ * a table without revalidating.
  */
 final class SharedHomeMutants {
   private static final String SHARED = "io.stillpoint.engine.table.lifecycle.SharedHomeTest#";
   private static final String DELETION = "io.stillpoint.engine.table.lifecycle.TableDeletionTest#";
+
+  private static final String MOVE = "io.stillpoint.engine.table.swap.HomeMoveTest#";
 
   private SharedHomeMutants() {}
 
@@ -45,6 +48,26 @@ final class SharedHomeMutants {
             .edit(
                 "table/lifecycle/TableDeletion.java",
                 " && mustKeepTable(intent, deadline)",
-                " && deadline.hasPassed()"));
+                " && deadline.hasPassed()"),
+        Mutant.ofEngine(
+                "lets calls reach the old store during a move",
+                MOVE + "keepsTableThatIsCreatedDuringMove",
+                "COORD-11/lost")
+            .edit(
+                "catalog/HomeMover.java",
+                "registry.locator().exclusively(TIMEOUT, () -> move(target));",
+                "move(target);")
+            .edit("catalog/HomeMover.java", "registry.locator().doubt();", ""),
+        Mutant.ofEngine(
+                "keeps using the old store after a reconnection",
+                MOVE + "serverThatWasCutOffFollowsMove",
+                "COORD-11/home")
+            .edit("catalog/NameRegistry.java", "locator.doubt();", "")
+            .edit("catalog/InstanceIdentities.java", "registry.locator().doubt()", "{}"),
+        Mutant.ofEngine(
+                "commits a move although another server uses the store",
+                MOVE + "serverThatStartsAbortsMove",
+                "COORD-11/refused")
+            .edit("catalog/HomeLocator.java", "marker.delete(store, deadline);", ""));
   }
 }

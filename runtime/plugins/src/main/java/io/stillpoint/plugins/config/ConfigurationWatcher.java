@@ -305,8 +305,11 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     } catch (IOException | IllegalArgumentException e) {
       return Optional.of("masterKey is unusable: " + e.getMessage() + ".");
     }
+    String home = file.values().getOrDefault("home", "local");
+    // After home:move, an unchanged home= still leads to the metadata store.
     return guard
-        .homeProblem(file.values().getOrDefault("home", "local"))
+        .homeProblem(home)
+        .filter(problem -> !home.equals(old.getOrDefault("home", "local")))
         .or(() -> undefinedInstance(file, old));
   }
 

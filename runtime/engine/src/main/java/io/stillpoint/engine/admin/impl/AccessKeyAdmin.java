@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin.impl;
 
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.dynamodb.auth.StoredKey;
 import io.stillpoint.engine.request.Grant;
@@ -18,9 +19,11 @@ public final class AccessKeyAdmin implements AccessKeys {
   private static final String STATUS_COMMAND = "key:list";
 
   private final KeyRing ring;
+  private final ServerAdmin servers;
 
   @Activate
-  public AccessKeyAdmin(@Reference KeyRing ring) {
+  public AccessKeyAdmin(@Reference KeyRing ring, @Reference ServerAdmin servers) {
+    this.servers = servers;
     this.ring = ring;
   }
 
@@ -69,6 +72,21 @@ public final class AccessKeyAdmin implements AccessKeys {
             () ->
                 new AdminException(
                     "There is no key '" + nameOrId + "'. Run key:list to see all keys."));
+  }
+
+  @Override
+  public String rotateMasterKey() {
+    List<Servers.Summary> others = servers.others();
+    return AdminErrors.translate(
+        "health:check",
+        () ->
+            ring.rotate(
+                fingerprint ->
+                    others.stream()
+                        .filter(server -> !server.health().equals(ServerRows.UNREACHABLE))
+                        .filter(server -> !server.masterKeys().contains(fingerprint))
+                        .map(server -> server.id() + " on " + server.host())
+                        .toList()));
   }
 
   private static Summary summarize(StoredKey key) {

@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin.impl;
 
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -25,9 +26,14 @@ import org.osgi.service.component.annotations.Reference;
 public final class MetadataStoreCheck implements HealthCheck, MetricSource {
   private final NameRegistry registry;
   private final RegistryCache cache;
+  private final SettingsSource settings;
 
   @Activate
-  public MetadataStoreCheck(@Reference NameRegistry registry, @Reference TableDirectory tables) {
+  public MetadataStoreCheck(
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference SettingsSource settings) {
+    this.settings = settings;
     this.registry = registry;
     cache = tables.registrations();
   }
@@ -37,7 +43,12 @@ public final class MetadataStoreCheck implements HealthCheck, MetricSource {
     String home = "the home instance '" + registry.home() + "'";
     Optional<String> outage = cache.outage();
     if (outage.isEmpty()) {
-      return new Result(Result.Status.OK, "Responding on " + home);
+      return registry.isHome(settings.configuredHome())
+          ? new Result(Result.Status.OK, "Responding on " + home)
+          : new Result(
+              Result.Status.WARN,
+              "Responding on %s, but a start depends on '%s'. Set home=%s in etc/stillpoint.cfg."
+                  .formatted(home, settings.configuredHome(), registry.home()));
     }
     return cache.isReady()
         ? new Result(

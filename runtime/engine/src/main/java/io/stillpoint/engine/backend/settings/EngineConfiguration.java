@@ -63,6 +63,12 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
   String masterKey() default "";
 
   @AttributeDefinition(
+      name = "New master key",
+      description = "file:PATH or env:NAME of the key that masterkey:rotate changes to.",
+      required = false)
+  String newMasterKey() default "";
+
+  @AttributeDefinition(
       name = "Default instance",
       description =
           "The backend instance for tables that match no place.<pattern>. Defaults to the"

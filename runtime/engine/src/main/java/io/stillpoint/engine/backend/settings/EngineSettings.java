@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  * @param endpoint the host and port that DescribeEndpoints returns; empty to echo those the client
  *     used
  * @param masterKey a reference to the key that encrypts access keys; empty for the generated one
+ * @param newMasterKey a reference to the key that is to replace the master key, or empty
  * @param slowRequest the duration from which a request is logged; zero to log none
  * @param auditData the data requests that the audit trail records
  * @param defaultInstance the instance for tables that match no placement
@@ -35,6 +36,7 @@ public record EngineSettings(
     String region,
     String endpoint,
     String masterKey,
+    String newMasterKey,
     Duration slowRequest,
     AuditData auditData,
     String defaultInstance,
@@ -46,6 +48,7 @@ public record EngineSettings(
       new EngineSettings(
           "local",
           "us-east-1",
+          "",
           "",
           "",
           Duration.ZERO,
@@ -79,6 +82,7 @@ public record EngineSettings(
           "encryptedAtRest",
           "instantTables",
           "masterKey",
+          "newMasterKey",
           "slowRequestMillis",
           "trust",
           "trust.sha256",
@@ -146,8 +150,10 @@ public record EngineSettings(
     String endpoint = reader.value("endpoint", DEFAULT.endpoint(), ENDPOINT, "a host and port");
     String fallback = reader.value("default", home, INSTANCE, "an instance name");
     String masterKey = Objects.toString(configuration.get("masterKey"), "").trim();
+    String newMasterKey = Objects.toString(configuration.get("newMasterKey"), "").trim();
     try {
       SecretReference.parse("masterKey", masterKey);
+      SecretReference.parse("newMasterKey", newMasterKey);
     } catch (IllegalArgumentException e) {
       problems.add(e.getMessage() + ".");
     }
@@ -182,6 +188,7 @@ public record EngineSettings(
         region,
         endpoint,
         masterKey,
+        newMasterKey,
         Duration.ofMillis(Long.parseLong(slowMillis)),
         AuditData.valueOf(auditData.toUpperCase(Locale.ROOT)),
         fallback,

@@ -32,6 +32,9 @@ public final class SettingsSource {
   private final ConfigurationStatus status;
   private volatile EngineSettings current = EngineSettings.DEFAULT;
 
+  /** The last valid configuration. Guarded by this. */
+  private Map<String, ?> accepted = Map.of();
+
   /** Creates the component. The launcher's {@code --instant-tables} overrides the file. */
   @Activate
   public SettingsSource(BundleContext context, Map<String, ?> configuration) {
@@ -64,7 +67,7 @@ public final class SettingsSource {
     status.close();
   }
 
-  private void configure(Map<String, ?> configuration) {
+  private synchronized void configure(Map<String, ?> configuration) {
     Optional<String> unknown =
         InstanceConfiguration.describeUnknown(
             configuration, EngineSettings.unknownKeys(configuration), EngineSettings.knownKeys());
@@ -74,13 +77,29 @@ public final class SettingsSource {
     }
     try {
       status.requireKnown(unknown);
-      current = EngineSettings.of(effective);
+      EngineSettings parsed = EngineSettings.of(effective);
+      // An unchanged home= does not undo a move.
+      String home = parsed.home().equals(configuredHome()) ? current.home() : parsed.home();
+      accepted = effective;
+      relocateHome(home);
       status.accepted(unknown);
       unknown.ifPresent(warning -> LOG.warn("etc/stillpoint.cfg: {}", warning));
     } catch (IllegalArgumentException e) {
       status.rejected(Throwables.message(e));
       LOG.error("etc/stillpoint.cfg was rejected: {}", e.getMessage());
     }
+  }
+
+  /** Replaces {@code home=} in the current settings, because the metadata store has moved. */
+  public synchronized void relocateHome(String instance) {
+    Map<String, Object> effective = new HashMap<>(accepted);
+    effective.put("home", instance);
+    current = EngineSettings.of(effective);
+  }
+
+  /** Returns {@code home=} as the file has it. */
+  public synchronized String configuredHome() {
+    return EngineSettings.of(accepted).home();
   }
 
   public EngineSettings current() {

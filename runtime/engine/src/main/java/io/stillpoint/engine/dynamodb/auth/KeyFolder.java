@@ -23,6 +23,7 @@ import java.util.Set;
  */
 record KeyFolder(Path folder, SettingsSource settings) {
   private static final String MASTER_KEY = "master.key";
+  static final String NEW_MASTER_KEY = "master.key.new";
   private static final String REVOKED = "revoked";
 
   /** Reads the configured master key, or else the generated one. */
@@ -31,6 +32,52 @@ record KeyFolder(Path folder, SettingsSource settings) {
     return new MasterKey(
         SecretReference.parse(
             "masterKey", configured.isEmpty() ? "file:" + folder.resolve(MASTER_KEY) : configured));
+  }
+
+  /**
+   * Reads the master key that a secret is encrypted under, which in a rotation may be the new one.
+   */
+  MasterKey masterKey(StoredKey key) throws IOException {
+    try {
+      // First, because the end of a rotation renames the new key.
+      Optional<MasterKey> next = newMasterKey().filter(candidate -> candidate.protects(key));
+      return next.isPresent() ? next.get() : masterKey();
+    } catch (IOException e) {
+      // An unreadable new key must not hide the current one.
+      return masterKey();
+    }
+  }
+
+  /** Reads the key that is to replace the master key, if there is one. */
+  Optional<MasterKey> newMasterKey() throws IOException {
+    Path file = folder.resolve(NEW_MASTER_KEY);
+    String reference =
+        isGenerated() && Files.exists(file) ? "file:" + file : settings.current().newMasterKey();
+    return reference.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new MasterKey(SecretReference.parse("newMasterKey", reference)));
+  }
+
+  /** Returns whether the master keys are this folder's files, rather than configured. */
+  boolean isGenerated() {
+    return settings.current().masterKey().isEmpty() && settings.current().newMasterKey().isEmpty();
+  }
+
+  void generateNewMasterKeyIfMissing() throws IOException {
+    if (isGenerated() && newMasterKey().isEmpty()) {
+      write(NEW_MASTER_KEY, List.of(MasterKey.generate()));
+    }
+  }
+
+  /** Replaces the generated master key with the new one. Earlier backups still need the old one. */
+  void promoteNewMasterKey() throws IOException {
+    if (Files.exists(folder.resolve(MASTER_KEY))) {
+      write(
+          MASTER_KEY + ".old-" + masterKey().fingerprint(),
+          Files.readAllLines(folder.resolve(MASTER_KEY)));
+    }
+    write(MASTER_KEY, Files.readAllLines(folder.resolve(NEW_MASTER_KEY)));
+    Files.delete(folder.resolve(NEW_MASTER_KEY));
   }
 
   void generateMasterKeyIfMissing() throws IOException {

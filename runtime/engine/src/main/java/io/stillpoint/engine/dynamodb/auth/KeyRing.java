@@ -61,6 +61,7 @@ public final class KeyRing {
 
   private final KeyRows rows;
   private final KeyFolder folder;
+  private final MasterKeyRotation rotation;
 
   /** Orders refreshes and changes, and guards {@link #revoked}. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -84,6 +85,11 @@ public final class KeyRing {
   KeyRing(NameRegistry registry, KeyFolder folder) {
     rows = new KeyRows(registry);
     this.folder = folder;
+    rotation = new MasterKeyRotation(rows, folder);
+  }
+
+  public MasterKeyRotation rotation() {
+    return rotation;
   }
 
   /** Returns whether the keys have been read at least once. Does not block. */
@@ -123,7 +129,7 @@ public final class KeyRing {
     Optional<StoredKey> sample = usable.values().stream().map(Credential::key).findFirst();
     try {
       if (sample.isPresent()) {
-        folder.masterKey().decrypt(sample.get());
+        folder.masterKey(sample.get()).decrypt(sample.get());
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -200,6 +206,29 @@ public final class KeyRing {
         });
   }
 
+  /**
+   * Rotates the master key, and returns what remains for the operator to do.
+   *
+   * @param lacking returns the running servers that lack the master key with a fingerprint
+   */
+  public String rotate(Function<String, List<String>> lacking) {
+    return locked(
+        deadline -> {
+          try {
+            rotation.begin(active(load(deadline)), lacking, deadline);
+            load(deadline);
+            return problems().isEmpty() ? rotation.remainingStep() : String.join(" ", problems());
+          } catch (IOException | StaleRevisionException e) {
+            throw ServiceException.validation(
+                "Cannot rotate the master key: " + e.getMessage() + ".");
+          }
+        });
+  }
+
+  private List<StoredKey> active(List<StoredKey> keys) {
+    return keys.stream().filter(key -> !revoked.contains(key.id())).toList();
+  }
+
   private void store(StoredKey key, Deadline deadline) {
     try {
       rows.put(key, deadline);
@@ -224,7 +253,7 @@ public final class KeyRing {
       if (active.isEmpty()) {
         folder.generateMasterKeyIfMissing();
       }
-      MasterKey master = folder.masterKey();
+      MasterKey master = active.isPresent() ? folder.masterKey(active.get()) : folder.masterKey();
       if (active.isPresent()) {
         master.decrypt(active.get());
       }
@@ -256,6 +285,7 @@ public final class KeyRing {
     keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
     boolean required =
         syncFolder(!stored.isEmpty() || (state != null && state.signaturesRequired()), problems);
+    boolean converted = rotation.resume(active(keys), problems, deadline);
     publish(required, keys, problems);
     List<StoredKey> restored =
         keys.stream().filter(key -> !key.isRevoked() && revoked.contains(key.id())).toList();
@@ -265,7 +295,7 @@ public final class KeyRing {
           "Revoked the key '{}' again, because a restore of the metadata store brought it back.",
           key.name());
     }
-    return restored.isEmpty() ? keys : load(deadline);
+    return restored.isEmpty() && !converted ? keys : load(deadline);
   }
 
   /** Merges the revoked IDs with those on disk, and returns whether signatures are required. */
@@ -300,7 +330,7 @@ public final class KeyRing {
       try {
         usable.put(
             key.id(),
-            known != null && known.key().equals(key) ? known : folder.masterKey().decrypt(key));
+            known != null && known.key().equals(key) ? known : folder.masterKey(key).decrypt(key));
       } catch (IOException e) {
         undecryptable.add(key.id());
         problems.add(cannotDecrypt(key, e));

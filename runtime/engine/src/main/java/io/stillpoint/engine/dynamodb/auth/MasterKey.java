@@ -35,6 +35,26 @@ final class MasterKey {
     aes = new SecretKeySpec(Bytes.utf8(text).sha256().array(), "AES");
   }
 
+  /** Returns a value that identifies the key without revealing it. */
+  String fingerprint() {
+    return Bytes.wrap(aes.getEncoded()).sha256().slice(0, 8).hex();
+  }
+
+  /** Returns whether the key's secret is encrypted under this master key. */
+  boolean protects(StoredKey key) {
+    try {
+      secret(key);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Returns the key with its secret encrypted under another master key. */
+  StoredKey reencrypt(StoredKey key, MasterKey next) throws IOException {
+    return next.encrypt(key, secret(key));
+  }
+
   /** Returns the text of a new master key. */
   static String generate() {
     return random(MIN_LENGTH).hex();
@@ -58,19 +78,21 @@ final class MasterKey {
   }
 
   Credential decrypt(StoredKey key) throws IOException {
+    return new Credential(key, secret(key));
+  }
+
+  private String secret(StoredKey key) throws IOException {
     Bytes stored = key.encryptedSecret();
     if (stored.length() <= NONCE_BYTES + TAG_BITS / Byte.SIZE) {
       throw new IOException("its secret is truncated");
     }
     try {
-      return new Credential(
-          key,
-          apply(
-                  Cipher.DECRYPT_MODE,
-                  key,
-                  stored.slice(0, NONCE_BYTES),
-                  stored.slice(NONCE_BYTES, stored.length()))
-              .utf8());
+      return apply(
+              Cipher.DECRYPT_MODE,
+              key,
+              stored.slice(0, NONCE_BYTES),
+              stored.slice(NONCE_BYTES, stored.length()))
+          .utf8();
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "it was altered, or encrypted under a master key other than " + reference, e);

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,6 +167,66 @@ class KeyRingTest {
     ring.revoke("app");
     assertEquals(Set.of(create(ring, "app")), usable(ring));
     assertEquals(List.of(), ring.problems());
+  }
+
+  private void copyKey(String file, String from, String to) throws IOException {
+    Files.copy(
+        folders.resolve(from).resolve(file),
+        Files.createDirectories(folders.resolve(to)).resolve(file));
+  }
+
+  @Test
+  void rotatesMasterKeyOnceEveryServerHasTheNewOne() throws IOException {
+    KeyRing first = server("a");
+    Set<String> ids = Set.of(create(first, "one"), create(first, "two"));
+    copyKey("master.key", "a", "b");
+    copyKey("master.key", "a", "thief");
+    KeyRing second = server("b");
+    Function<String, List<String>> lacking =
+        key -> second.rotation().fingerprints().contains(key) ? List.of() : List.of("b");
+    assertThrows(ServiceException.class, () -> first.rotate(lacking));
+    assertEquals(ids, usable(second));
+
+    copyKey("master.key.new", "a", "b");
+    first.rotate(lacking);
+    for (KeyRing ring : List.of(first, second, server("a"), server("b"))) {
+      assertEquals(ids, usable(ring));
+      assertEquals(List.of(), ring.problems());
+      assertEquals(1, ring.rotation().fingerprints().size());
+    }
+    assertEquals(Set.of(), usable(server("thief")));
+  }
+
+  @Test
+  void resumesRotationAfterCrash() throws IOException {
+    KeyRing ring = server("a");
+    Set<String> ids = Set.of(create(ring, "one"), create(ring, "two"));
+    copyKey("master.key", "a", "thief");
+    ring.rotation().begin(ring.refresh(), key -> List.of(), deadline);
+    assertEquals(1, usable(server("thief")).size());
+    assertEquals(ids, usable(server("a")));
+    assertEquals(Set.of(), usable(server("thief")));
+    assertFalse(Files.exists(folders.resolve("a/master.key.new")));
+  }
+
+  @Test
+  void rotatesConfiguredMasterKey() throws IOException {
+    String old = "file:" + Files.writeString(folders.resolve("old"), MasterKey.generate());
+    String next = "file:" + folders.resolve("next");
+    String id = create(server("a", old), "one");
+    assertThrows(ServiceException.class, () -> server("a", old).rotate(key -> List.of()));
+    KeyRing ring =
+        new KeyRing(
+            engine.registry,
+            new KeyFolder(
+                folders.resolve("a"),
+                new SettingsSource(Map.of("masterKey", old, "newMasterKey", next))));
+    assertEquals(Set.of(id), usable(ring), "an unreadable new key does no harm");
+
+    Files.writeString(folders.resolve("next"), MasterKey.generate());
+    assertTrue(ring.rotate(key -> List.of()).contains("make it the masterKey"));
+    assertEquals(Set.of(id, create(ring, "two")), usable(server("b", next)));
+    assertEquals(Set.of(), usable(server("c", old)));
   }
 
   @Test

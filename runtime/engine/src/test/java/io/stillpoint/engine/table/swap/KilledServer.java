@@ -40,7 +40,7 @@ final class KilledServer {
     new KilledServer(InstanceLocations.of(Arrays.copyOf(args, args.length - 1)), last).run(last);
   }
 
-  private static void killAt(SwapStep last, SwapStep step) {
+  static <S extends Enum<S>> void killAt(S last, S step) {
     if (step == last) {
       try {
         WorkerProcess.signal(ProcessHandle.current().pid(), "KILL");

@@ -23,7 +23,6 @@ import io.stillpoint.engine.admin.impl.RecoveryAdmin;
 import io.stillpoint.engine.admin.impl.SwapAdmin;
 import io.stillpoint.engine.admin.impl.TableAdmin;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -39,6 +38,7 @@ import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.support.concurrent.Stages;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -67,6 +67,7 @@ final class SwapServer implements AutoCloseable {
   final SwapContext context;
 
   final ControlPlane control;
+  final NameRegistry registry;
 
   private final JobMonitor monitor;
   private final EngineService engine;
@@ -84,13 +85,26 @@ final class SwapServer implements AutoCloseable {
   /** Starts a server with the given job lease. */
   SwapServer(
       Map<String, TestBackend> instances, BiConsumer<String, SwapStep> onStep, Duration lease) {
+    this(instances, onStep, lease, "local", null);
+  }
+
+  /** Starts a server whose metadata store can move, if it has a data folder. */
+  SwapServer(
+      Map<String, TestBackend> instances,
+      BiConsumer<String, SwapStep> onStep,
+      Duration lease,
+      String home,
+      Path folder) {
     this.instances = instances;
-    NameRegistry registry = NameRegistry.on(backends, () -> "local");
-    TableDirectory directory = TableDirectory.of(backends, registry, ROUTE_AGE);
-    control = new ControlPlane(backends, registry, directory);
     SettingsSource settings =
         new SettingsSource(
-            EngineSettings.of(Map.of("default", "left", "group.shop", "Order*,Customers")));
+            Map.of("home", home, "default", "left", "group.shop", "Order*,Customers"));
+    registry =
+        folder == null
+            ? NameRegistry.on(backends, () -> home)
+            : NameRegistry.on(backends, settings, folder);
+    TableDirectory directory = TableDirectory.of(backends, registry, ROUTE_AGE);
+    control = new ControlPlane(backends, registry, directory);
     TableOperations operations =
         new TableOperations(backends, registry, directory, control, settings);
     tables = new TableAdmin(registry, directory, operations, control, backends);
@@ -107,11 +121,11 @@ final class SwapServer implements AutoCloseable {
     recovery = new RecoveryAdmin(backends, registry, directory);
     instances.forEach(
         (name, backend) -> {
-          backends.services().addStorage(backend.storage(), properties(name));
-          if (name.equals("local")) {
+          if (name.equals("local") || folder != null) {
             // Only the home instance needs a coordination store.
             backends.services().addCoordination(backend.coordination(), properties(name));
           }
+          backends.services().addStorage(backend.storage(), properties(name));
         });
     context =
         new SwapContext(
@@ -121,9 +135,16 @@ final class SwapServer implements AutoCloseable {
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
     monitor = new JobMonitor(registry);
     swaps = SwapAdmin.of(context, settings, monitor, lease);
+    if (folder == null) {
+      awaitServing();
+    }
+  }
+
+  SwapServer awaitServing() {
     await(
-        "every instance serves",
+        () -> "every instance serves: " + backends.instances(),
         () -> backends.instances().stream().allMatch(state -> state.isServing()));
+    return this;
   }
 
   static Map<String, Object> properties(String instance) {
@@ -323,6 +344,7 @@ final class SwapServer implements AutoCloseable {
   void setProperty(String instance, String key, Object value) {
     Map<String, Object> properties = properties(instance);
     properties.put(key, value);
+    backends.services().updateCoordination(instances.get(instance).coordination(), properties);
     backends.services().updateStorage(instances.get(instance).storage(), properties);
   }
 

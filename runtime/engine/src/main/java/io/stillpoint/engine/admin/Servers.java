@@ -1,0 +1,58 @@
+package io.stillpoint.engine.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Manages the servers of the cluster and the metadata store that they share. Methods block, and
+ * throw {@link AdminException} on failure. Thread-safe.
+ */
+@ProviderType
+public interface Servers {
+  /**
+   * Describes a server as it last reported itself.
+   *
+   * @param id stays the same for as long as the server keeps its data folder
+   * @param host the name of the machine
+   * @param address the URL on which the endpoint listens; empty if it does not
+   * @param bundles the version of each bundle, by symbolic name
+   * @param health OK, WARNING or FAILED; UNREACHABLE after a minute without contact
+   * @param findings the health checks that are not OK, with their details
+   * @param masterKeys the fingerprints of the master keys that the server can read
+   * @param lastContact by that server's clock
+   * @param self whether this is the server that answers
+   */
+  record Summary(
+      String id,
+      String host,
+      String address,
+      String version,
+      Map<String, String> bundles,
+      String health,
+      List<String> findings,
+      List<String> masterKeys,
+      Instant lastContact,
+      boolean self) {}
+
+  /** The result of a server's health checks, with the values that {@link Summary} describes. */
+  record Health(String status, List<String> findings) {}
+
+  /** The service from which a server learns its own health. May block for a few seconds. */
+  interface HealthSource {
+    Health health();
+  }
+
+  /**
+   * Lists this server, and then the others by ID. A server leaves the list when it shuts down, or
+   * after a day without contact.
+   */
+  List<Summary> list();
+
+  /**
+   * Moves the metadata store to an instance while item requests continue. Does nothing if it is
+   * there already. After a failure, the store is on exactly one of the two instances.
+   */
+  void moveHome(String instance);
+}

@@ -1,0 +1,48 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.storage.Deadline;
+import java.util.Optional;
+
+/**
+ * The row that marks a metadata store as part of a move. Only a store without one is ever used.
+ *
+ * @param peer the instance at the other end of the move
+ * @param peerStore the ID of the store there
+ * @param revision the revision of the row, or 0 if not yet stored
+ */
+record MoveMarker(State state, String peer, String peerStore, long revision) {
+  static final String KEY = "move";
+
+  enum State {
+    /** The source before the commit point. Deleting the marker aborts the move. */
+    LEAVING,
+    /** The source after the commit point. */
+    MOVED,
+    /** The target, until a server has seen the source's commit. */
+    INCOMING
+  }
+
+  static Optional<MoveMarker> read(CoordinationStore store, Deadline deadline) {
+    return store
+        .keyValues()
+        .get(InstanceIdentities.COLLECTION, KEY, deadline)
+        .map(MoveMarker::decode);
+  }
+
+  private static MoveMarker decode(VersionedRow row) {
+    String[] words = row.value().utf8().split(" ", 3);
+    return new MoveMarker(State.valueOf(words[0]), words[1], words[2], row.revision());
+  }
+
+  Bytes encode() {
+    return Bytes.utf8(state + " " + peer + " " + peerStore);
+  }
+
+  /** Deletes the marker, or throws {@code StaleRevisionException} if it has changed. */
+  void delete(CoordinationStore store, Deadline deadline) {
+    store.keyValues().delete(InstanceIdentities.COLLECTION, KEY, revision, deadline);
+  }
+}

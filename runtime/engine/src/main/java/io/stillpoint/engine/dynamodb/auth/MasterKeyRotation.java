@@ -1,0 +1,102 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.protocol.error.ServiceException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Encrypts the access keys under a new master key, one row at a time. A server that has both master
+ * keys can read every row meanwhile. The first row commits the rotation: any server that sees it
+ * converts the others, so a crash or a concurrently created key leaves none behind.
+ */
+public final class MasterKeyRotation {
+  private final KeyRows rows;
+  private final KeyFolder folder;
+
+  MasterKeyRotation(KeyRows rows, KeyFolder folder) {
+    this.rows = rows;
+    this.folder = folder;
+  }
+
+  /** Returns the fingerprints of the master keys that this server can read. Thread-safe. */
+  public List<String> fingerprints() {
+    List<String> found = new ArrayList<>();
+    try {
+      found.add(folder.masterKey().fingerprint());
+      folder.newMasterKey().ifPresent(next -> found.add(next.fingerprint()));
+    } catch (IOException e) {
+      // The health check reports a key that is needed.
+    }
+    return found;
+  }
+
+  /** Converts the first key, unless {@code lacking} names servers that lack the new master key. */
+  void begin(List<StoredKey> active, Function<String, List<String>> lacking, Deadline deadline)
+      throws IOException {
+    if (active.isEmpty()) {
+      throw new IOException("no access key is active, so just replace the master key");
+    }
+    for (StoredKey key : active) {
+      folder.masterKey(key).decrypt(key);
+    }
+    folder.generateNewMasterKeyIfMissing();
+    MasterKey next =
+        folder
+            .newMasterKey()
+            .orElseThrow(() -> new IOException("set newMasterKey in etc/stillpoint.cfg first"));
+    List<String> servers = lacking.apply(next.fingerprint());
+    if (!servers.isEmpty()) {
+      throw new IOException(
+          "these servers lack the new key: %s. Give them %s, wait 10 s, and repeat the command"
+              .formatted(
+                  String.join(", ", servers),
+                  folder.isGenerated()
+                      ? "keys/" + KeyFolder.NEW_MASTER_KEY
+                      : "the same newMasterKey"));
+    }
+    rows.put(folder.masterKey(active.get(0)).reencrypt(active.get(0), next), deadline);
+  }
+
+  /** Continues any rotation. Returns whether rows have changed, so that they must be read again. */
+  boolean resume(List<StoredKey> active, List<String> problems, Deadline deadline) {
+    try {
+      MasterKey next = folder.newMasterKey().orElse(null);
+      if (next == null) {
+        return false;
+      }
+      List<StoredKey> old = active.stream().filter(key -> !next.protects(key)).toList();
+      if (old.size() == active.size()) {
+        problems.add(
+            "A new master key is waiting. Give it to every server, and run masterkey:rotate.");
+        return false;
+      }
+      for (StoredKey key : old) {
+        rows.put(folder.masterKey().reencrypt(key, next), deadline);
+      }
+      if (old.isEmpty() && folder.isGenerated()) {
+        folder.promoteNewMasterKey();
+      } else if (old.isEmpty()) {
+        problems.add(remainingStep());
+      }
+      return !old.isEmpty();
+    } catch (StaleRevisionException e) {
+      // Another server converts the same rows.
+      return true;
+    } catch (IOException | StorageException | ServiceException e) {
+      problems.add("Cannot continue the rotation of the master key: " + e.getMessage());
+      return false;
+    }
+  }
+
+  String remainingStep() {
+    return "The access keys are encrypted under the new master key. "
+        + (folder.isGenerated()
+            ? "Back up keys/master.key, and copy it to any server that is not running."
+            : "On every server, make it the masterKey and remove newMasterKey.");
+  }
+}

@@ -1,0 +1,245 @@
+package io.stillpoint.engine.table.swap;
+
+import static io.stillpoint.engine.table.lifecycle.TestEngine.deadline;
+import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.StoreTransfer;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.catalog.HomeMover;
+import io.stillpoint.engine.catalog.HomeMover.Step;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.table.lifecycle.StepListeners;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.protocol.error.ServiceException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Moves the metadata store from 'local' to 'right', next to swaps, other servers and restores. */
+@Tag("COORD-11")
+class HomeMoveTest {
+  @TempDir Path folder;
+
+  private final Map<String, TestBackend> instances =
+      new HashMap<>(
+          Map.of(
+              "local",
+              TestBackend.inMemory(),
+              "left",
+              TestBackend.inMemory(),
+              "right",
+              TestBackend.inMemory()));
+  private final List<SwapServer> servers = new ArrayList<>();
+  private volatile Consumer<SwapStep> onSwapStep = step -> {};
+
+  @AfterEach
+  void close() {
+    servers.forEach(SwapServer::close);
+    instances.values().forEach(TestBackend::close);
+  }
+
+  private SwapServer start(String name, String home) {
+    SwapServer server =
+        new SwapServer(
+            Map.copyOf(instances),
+            (table, step) -> onSwapStep.accept(step),
+            Duration.ofHours(1),
+            home,
+            folder.resolve(name));
+    servers.add(server);
+    return server;
+  }
+
+  private SwapServer startWithTable() {
+    SwapServer server = start("a", "local").awaitServing();
+    server.create("Music");
+    return server;
+  }
+
+  private void stop(SwapServer server) {
+    servers.remove(server);
+    server.close();
+  }
+
+  static void move(SwapServer server, String target, Consumer<Step> onStep) {
+    new HomeMover(server.backends, server.registry, StepListeners.of(onStep)).moveTo(target);
+  }
+
+  private static void assertHome(String home, SwapServer server) {
+    assertTrue(server.awaitServing().client.ok("ListTables", "{}").contains("Music"));
+    assertEquals(home, server.registry.home(), "[COORD-11/home]");
+  }
+
+  private static void assertRefused(
+      String message, SwapServer server, String target, Consumer<Step> onStep) {
+    String actual =
+        assertThrows(
+                ServiceException.class, () -> move(server, target, onStep), "[COORD-11/refused]")
+            .getMessage();
+    assertTrue(actual.contains(message), actual);
+    assertHome("local", server);
+  }
+
+  private StoreTransfer store(String instance) {
+    return instances.get(instance).coordination().transfer().orElseThrow();
+  }
+
+  @Test
+  void finishesSwapThatWasRunning() {
+    SwapServer server = start("a", "local").awaitServing();
+    server.createWithItems("Music");
+    CountDownLatch running = new CountDownLatch(1);
+    CountDownLatch moved = new CountDownLatch(1);
+    onSwapStep =
+        step -> {
+          running.countDown();
+          await(moved);
+        };
+    server.swap("Music", "right");
+    await(running);
+    move(
+        server,
+        "right",
+        step -> CompletableFuture.runAsync(() -> server.put("Music", 1, "during")).join());
+    moved.countDown();
+    server.awaitState("Music", "CUT_OVER");
+    server.assertCopiesEqual("Music", "right", "left");
+    server.finish("Music");
+    assertHome("right", server);
+  }
+
+  @Test
+  void keepsTableThatIsCreatedDuringMove() {
+    SwapServer server = startWithTable();
+    Thread creator =
+        new Thread(
+            () ->
+                server.registry.add(
+                    new TableRegistration("1", "Late", TableId.random(), "left"), deadline()));
+    move(
+        server,
+        "right",
+        step -> {
+          if (step == Step.COPIED) {
+            creator.start();
+            await("the call waits or has ended", () -> !creator.isAlive() || waitsForMove(creator));
+          }
+        });
+    await("the call has ended", () -> !creator.isAlive());
+    assertTrue(server.registry.find("1", "Late", deadline()).isPresent(), "[COORD-11/lost]");
+  }
+
+  private static boolean waitsForMove(Thread thread) {
+    return thread.getState() == Thread.State.TIMED_WAITING
+        && Arrays.toString(thread.getStackTrace()).contains("HomeLocator.acquire");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "right"})
+  void stoppedServerFindsStoreAfterSeveralMoves(String configured) {
+    SwapServer server = startWithTable();
+    stop(start("b", "local").awaitServing());
+    for (String target : List.of("right", "right", "local", "left")) {
+      move(server, target, step -> {});
+    }
+    assertHome("left", start("b", configured));
+  }
+
+  @Test
+  void serverThatWasCutOffFollowsMove() {
+    SwapServer server = startWithTable();
+    SwapServer other = start("b", "local").awaitServing();
+    other.setProperty("local", BackendProperties.STATUS, "CONNECTING");
+    move(server, "right", step -> {});
+    other.setProperty("local", BackendProperties.STATUS, "SERVING");
+    assertHome("right", other);
+  }
+
+  @Test
+  void serverThatStartsAbortsMove() {
+    SwapServer server = startWithTable();
+    assertRefused(
+        "Another server has started",
+        server,
+        "right",
+        step -> {
+          if (step == Step.COPIED) {
+            assertHome("local", start("b", "local"));
+          }
+        });
+    assertHome("local", start("c", "right"));
+    move(server, "right", step -> {});
+    assertHome("right", server);
+  }
+
+  @Test
+  void refusesUnsuitableTargets() {
+    instances.put("volatile", TestBackend.inMemory());
+    SwapServer server = startWithTable();
+    instances
+        .get("right")
+        .coordination()
+        .keyValues()
+        .create("key", "theirs", Bytes.EMPTY, deadline());
+    assertRefused("already holds a metadata store", server, "right", step -> {});
+    assertRefused("in memory", server, "volatile", step -> {});
+    assertRefused("No backend instance 'typo'", server, "typo", step -> {});
+    assertThrows(
+        StorageException.class, () -> move(server, "left", step -> server.disconnect("left")));
+    assertTrue(server.registry.find(SwapServer.ACCOUNT, "Music", deadline()).isPresent());
+    assertEquals("local", server.registry.home());
+  }
+
+  @Test
+  void neverUsesSourceThatWasRestored() {
+    SwapServer server = startWithTable();
+    stop(start("restored-folder", "local").awaitServing());
+    StoreTransfer.Contents backup = store("local").export(deadline());
+    move(server, "right", step -> {});
+    stop(server);
+    store("local").replace(backup, deadline());
+
+    SwapServer refusing = start("a", "local");
+    String reason =
+        await("a rejection", () -> refusing.backends.admission().rejection("local").orElse(null));
+    assertTrue(reason.contains("metadata store is on the instance 'right'"), reason);
+    assertHome("right", start("restored-folder", "local"));
+  }
+
+  @Test
+  void explainsThatServerLacksTarget() {
+    move(startWithTable(), "right", step -> {});
+    TestBackend right = instances.put("right", TestBackend.inMemory());
+    SwapServer other = start("b", "local");
+    await(
+        "the problem is shown",
+        () ->
+            other
+                .context
+                .tables()
+                .registrations()
+                .outage()
+                .orElse("")
+                .contains("has moved to the instance 'right'"));
+    right.close();
+  }
+}
