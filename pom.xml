@@ -61,6 +61,8 @@
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <surefire.useModulePath>false</surefire.useModulePath>
     <failsafe.useModulePath>false</failsafe.useModulePath>
+    <!-- False in the modules that -Prelease publishes. -->
+    <internal.module>true</internal.module>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
@@ -470,6 +472,12 @@
           </exclusion>
         </exclusions>
       </dependency>
+      <!-- Two bundles embed it, and the SBOM can list only one version. -->
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
+      </dependency>
       <dependency>
         <groupId>org.mongodb</groupId>
         <artifactId>mongodb-driver-sync</artifactId>
@@ -624,7 +632,6 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.7.1</version>
         </plugin>
-        <!-- For bin/new-backend. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
@@ -827,6 +834,98 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
+    </profile>
+    <!-- Publishes the libraries, the archetype and the archive. See docs/internals/releasing.md. -->
+    <profile>
+      <id>release</id>
+      <modules>
+        <module>release/bom</module>
+        <module>release/archetype</module>
+        <module>release/distribution</module>
+      </modules>
+      <properties>
+        <release.repository>file://${maven.multiModuleProjectDirectory}/target/repository</release.repository>
+        <maven.install.skip>${internal.module}</maven.install.skip>
+        <maven.deploy.skip>${internal.module}</maven.deploy.skip>
+        <maven.source.skip>${internal.module}</maven.source.skip>
+        <maven.javadoc.skip>${internal.module}</maven.javadoc.skip>
+        <flatten.skip>${internal.module}</flatten.skip>
+      </properties>
+      <distributionManagement>
+        <repository>
+          <id>stillpoint</id>
+          <url>${release.repository}</url>
+        </repository>
+      </distributionManagement>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <!-- Uses the class path, because some dependencies are not named modules. -->
+              <legacyMode>true</legacyMode>
+              <sourceFileExcludes>
+                <exclude>module-info.java</exclude>
+              </sourceFileExcludes>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Publishes poms without this parent, which would impose the server's versions on their users. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>1.7.3</version>
+            <configuration>
+              <flattenMode>oss</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <pomElements>
+                <distributionManagement>remove</distributionManagement>
+              </pomElements>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+            <configuration>
+              <!-- A failed build publishes nothing. -->
+              <deployAtEnd>true</deployAtEnd>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Records which code the tests execute. See docs/internals/testing.md. -->
     <profile>

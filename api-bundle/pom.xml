@@ -12,6 +12,7 @@
   <description>The service provider interface that storage backends implement</description>
 
   <properties>
+    <internal.module>false</internal.module>
     <unit.test.forks>1</unit.test.forks>
   </properties>
 

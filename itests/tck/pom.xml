@@ -12,6 +12,10 @@
   <name>Stillpoint TCK</name>
   <description>Contract tests for storage backends, and the history checker</description>
 
+  <properties>
+    <internal.module>false</internal.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>

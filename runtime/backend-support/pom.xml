@@ -14,6 +14,7 @@
 
   <!-- The embedding bundle imports the "provided" packages from the server. -->
   <properties>
+    <internal.module>false</internal.module>
     <unit.test.forks>1</unit.test.forks>
   </properties>
 

@@ -13,6 +13,7 @@
   <description>Attribute values, key and entry codecs, and the table definition</description>
 
   <properties>
+    <internal.module>false</internal.module>
     <unit.test.forks>1</unit.test.forks>
   </properties>
 

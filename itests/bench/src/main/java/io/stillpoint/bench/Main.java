@@ -106,6 +106,11 @@ public final class Main implements Callable<Integer> {
       System.err.println("Numbers must be positive, and --items a multiple of 100.");
       return 2;
     }
+    if (!workloadOptions.isCustomBackendValid()) {
+      System.err.println(
+          "--config and --bundle must name existing files, and go with the backend 'custom'.");
+      return 2;
+    }
     Report report = new Report(new PrintStream(System.out, true, StandardCharsets.UTF_8));
     report.heading(
         "%s; %d processors; Java %s; data on %s (%s); load average %s",

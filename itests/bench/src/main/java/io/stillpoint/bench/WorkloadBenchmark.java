@@ -27,7 +27,7 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
     if (options.results != null && Files.exists(options.results)) {
       results.read(options.results);
     }
-    for (Backend backend : options.backends) {
+    for (Backend backend : options.backends()) {
       try (Deployment deployment = new Deployment(backend, options)) {
         report.heading("workloads: starting and loading %s", backend);
         measure(backend, deployment, results);

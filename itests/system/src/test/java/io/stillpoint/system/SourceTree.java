@@ -23,11 +23,15 @@ final class SourceTree {
     return files;
   }
 
+  static boolean isGenerated(Path folder) {
+    return GENERATED.contains(folder.getFileName().toString());
+  }
+
   private static void collect(Path folder, String suffix, List<Path> files) throws IOException {
     try (DirectoryStream<Path> children = Files.newDirectoryStream(folder)) {
       for (Path child : children) {
         String name = child.getFileName().toString();
-        if (name.startsWith(".") || GENERATED.contains(name)) {
+        if (name.startsWith(".") || isGenerated(child)) {
           continue;
         }
         if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {

@@ -45,8 +45,7 @@ class VendorGuideIT {
 
   @TempDir private Path folder;
 
-  /** Symbolic links into the checkout and the local Maven repository. */
-  private final List<Path> links = new ArrayList<>();
+  private final Workspace workspace = new Workspace();
 
   private Path checkout;
   private Path repository;
@@ -107,36 +106,14 @@ class VendorGuideIT {
         lines > 0 && lines < MAX_LINES, () -> "the generated backend has " + lines + " lines");
   }
 
-  /**
-   * Links the scripts and examples into a temporary checkout, next to which the guide can write.
-   */
+  /** Makes a temporary checkout with the built server, next to which the guide can write. */
   private void prepare() throws IOException {
     port = Integer.toString(Ports.free());
-    checkout = folder.resolve("stillpoint");
-    linkAll(ROOT.resolve("bin"), checkout.resolve("bin"), "");
-    link(ROOT.resolve("examples"), checkout.resolve("examples"));
-    // Failsafe sets this property to the local Maven repository.
-    Path downloaded =
-        Path.of(
-            System.getProperty(
-                "localRepository", System.getProperty("user.home") + "/.m2/repository"));
-    repository = folder.resolve("repository");
-    linkAll(downloaded, repository, "io");
-    linkAll(downloaded.resolve("io"), repository.resolve("io"), "stillpoint");
-  }
-
-  /** Links every entry of a folder except one. */
-  private void linkAll(Path from, Path to, String except) throws IOException {
-    Files.createDirectories(to);
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.filter(each -> !each.endsWith(except)).toList()) {
-        link(file, to.resolve(file.getFileName()));
-      }
+    checkout = Workspace.copySources(folder.resolve("stillpoint"));
+    for (String built : List.of("runtime/launcher/target", "examples/cities/target")) {
+      workspace.link(ROOT.resolve(built), checkout.resolve(built));
     }
-  }
-
-  private void link(Path file, Path to) throws IOException {
-    links.add(Files.createSymbolicLink(to, file));
+    repository = workspace.linkThirdParties(folder.resolve("repository"));
   }
 
   private Process launch(Step step) throws IOException {
@@ -209,8 +186,6 @@ class VendorGuideIT {
     if (server != null) {
       server.destroyForcibly();
     }
-    for (Path link : links) {
-      Files.delete(link);
-    }
+    workspace.close();
   }
 }

@@ -1,10 +1,13 @@
 package io.stillpoint.bench.server;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.Stream;
 
 /** A temporary folder on disk. Closing it deletes the folder and its contents. */
@@ -42,12 +45,43 @@ public record Scratch(Path path) implements AutoCloseable {
    * main} as the default.
    */
   void configureDefault(String backend, List<String> instance) throws IOException {
+    Files.write(configureHome("main").resolve("io.stillpoint." + backend + "-main.cfg"), instance);
+  }
+
+  /**
+   * Configures a server in this folder with its home on SQLite and any instance as the default.
+   *
+   * @param config the instance's file, whose name selects the backend
+   * @param bundle the backend's jar, or null if the server ships it
+   */
+  public void configureDefault(Path config, Path bundle) throws IOException {
+    Properties values = new Properties();
+    values.load(new StringReader(Files.readString(config)));
+    String instance = values.getProperty("instance", "").strip();
+    if (instance.isEmpty()
+        || instance.equals("local")
+        || !config.getFileName().toString().matches(".+-.+\\.cfg")) {
+      throw new IOException(
+          config + " must be named PID-NAME.cfg, and set 'instance' to a name other than 'local'.");
+    }
+    Files.copy(config, configureHome(instance).resolve(config.getFileName()));
+    if (bundle != null) {
+      Path deploy = Files.createDirectories(ServerKind.dataFolder(path).resolve("deploy"));
+      // The server rejects a jar that others can modify.
+      for (Path each : List.of(deploy, Files.copy(bundle, deploy.resolve("custom.jar")))) {
+        Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwx------"));
+      }
+    }
+  }
+
+  /** Returns the configuration folder. */
+  private Path configureHome(String defaultInstance) throws IOException {
     Path etc = Files.createDirectories(ServerKind.dataFolder(path).resolve("etc"));
     Files.write(
         etc.resolve("io.stillpoint.sqlite-local.cfg"),
         List.of("instance=local", "path=" + sqliteFile()));
-    Files.write(etc.resolve("io.stillpoint." + backend + "-main.cfg"), instance);
-    Files.writeString(etc.resolve("stillpoint.cfg"), "default=main\n");
+    Files.writeString(etc.resolve("stillpoint.cfg"), "default=" + defaultInstance + "\n");
+    return etc;
   }
 
   @Override

@@ -8,6 +8,8 @@ public enum Backend {
   POSTGRES("PostgreSQL"),
   MONGODB("MongoDB"),
   CASSANDRA("Cassandra"),
+  /** The instance that {@code --config} describes. */
+  CUSTOM("Custom"),
   DYNOXIDE("dynoxide");
 
   private final String title;

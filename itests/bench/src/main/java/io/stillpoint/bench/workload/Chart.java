@@ -23,6 +23,7 @@ public final class Chart {
       text { font: 12px -apple-system, 'Segoe UI', Helvetica, Arial, sans-serif; fill: #1f2328 }
       .title { font-size: 18px; font-weight: 600 } .panel { font-size: 13px; font-weight: 600 }
       .muted { fill: #59636e } .card { fill: #fff; stroke: #d1d9e0 }
+      .custom { fill: #882255 }
       .sqlite { fill: #56b4e9 } .postgres { fill: #0072b2 } .mongodb { fill: #009e73 }
       .cassandra { fill: #cc79a7 } .dynoxide { fill: #9198a1 }
       @media (prefers-color-scheme: dark) {

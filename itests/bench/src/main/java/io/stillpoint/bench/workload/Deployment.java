@@ -95,6 +95,10 @@ public final class Deployment implements Closeable {
   private Callable<BackendInstance> startDatabase(Scratch folder) throws Exception {
     return switch (backend) {
       case DYNOXIDE -> null;
+      case CUSTOM -> {
+        folder.configureDefault(options.config, options.bundle);
+        yield null;
+      }
       case SQLITE -> () -> Instances.openSqlite(folder);
       case POSTGRES -> {
         postgres = new PostgresServer();

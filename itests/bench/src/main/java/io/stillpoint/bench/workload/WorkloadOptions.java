@@ -1,6 +1,7 @@
 package io.stillpoint.bench.workload;
 
 import io.stillpoint.bench.load.BenchTable;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,15 +14,22 @@ public final class WorkloadOptions {
       names = "--backends",
       split = ",",
       paramLabel = "NAME",
-      description = "Any of ${COMPLETION-CANDIDATES}. Default: all.")
-  public List<Backend> backends =
-      new ArrayList<>(
-          List.of(
-              Backend.DYNOXIDE,
-              Backend.SQLITE,
-              Backend.POSTGRES,
-              Backend.MONGODB,
-              Backend.CASSANDRA));
+      description =
+          "Any of ${COMPLETION-CANDIDATES}. Default: custom with --config, or the others.")
+  List<Backend> backends;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "An instance's file, named PID-NAME.cfg as in etc/. Its database must be empty.")
+  Path config;
+
+  @Option(
+      names = "--bundle",
+      paramLabel = "JAR",
+      description = "The backend for --config, unless the server ships it.")
+  Path bundle;
 
   @Option(
       names = "--workloads",
@@ -86,6 +94,26 @@ public final class WorkloadOptions {
       description = "Where to write the SVG chart. Default: itests/bench/target/workloads.svg.")
   public Path chart =
       Path.of(System.getProperty("stillpoint.root", ""), "itests/bench/target/workloads.svg");
+
+  /** Returns the backends to measure, in order. */
+  public List<Backend> backends() {
+    if (backends != null) {
+      return backends;
+    }
+    return config != null
+        ? List.of(Backend.CUSTOM)
+        : List.of(
+            Backend.DYNOXIDE, Backend.SQLITE, Backend.POSTGRES, Backend.MONGODB, Backend.CASSANDRA);
+  }
+
+  /** Returns whether the custom backend is both described and selected, or neither. */
+  public boolean isCustomBackendValid() {
+    return backends().contains(Backend.CUSTOM)
+        ? config != null
+            && Files.isRegularFile(config)
+            && (bundle == null || Files.isRegularFile(bundle))
+        : config == null && bundle == null;
+  }
 
   /** Returns whether all numbers are in range. */
   public boolean isValid() {

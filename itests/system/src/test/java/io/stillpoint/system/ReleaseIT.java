@@ -1,0 +1,193 @@
+package io.stillpoint.system;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.system.dynamics.TableWorkload;
+import io.stillpoint.system.kill.ServerProcess;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Makes a release from a copy of the sources, and uses it as a vendor without a checkout would. The
+ * property {@code stillpoint.release} names the repository folder of an existing release instead.
+ */
+@Tag("VEND-1")
+@Tag("guide")
+class ReleaseIT {
+  /** Adds the release and a cache of third-party artifacts to Maven's repositories. */
+  private static final String SETTINGS =
+      """
+      <settings><profiles><profile>
+        <id>vendor</id>
+        <activation><activeByDefault>true</activeByDefault></activation>
+        <repositories>
+          <repository><id>stillpoint</id><url>%s</url></repository>
+          <repository>%2$s</repository>
+        </repositories>
+        <pluginRepositories><pluginRepository>%2$s</pluginRepository></pluginRepositories>
+      </profile></profiles></settings>
+      """;
+
+  private static final String CACHE =
+      "<id>cache</id><url>%s</url><releases><checksumPolicy>ignore</checksumPolicy></releases>";
+
+  @TempDir static Path folder;
+  private static Path repository;
+  private static Path home;
+
+  @BeforeAll
+  static void release() throws Exception {
+    repository = Path.of(System.getProperty("stillpoint.release", folder + "/release"));
+    if (!Files.exists(repository)) {
+      run(
+          Workspace.copySources(folder.resolve("sources")),
+          "mvn -B -ntp deploy -P 'release,!analysis' -DskipTests -Dmaven.install.skip"
+              + " -Dmaven.repo.local='%s' -Drelease.repository=%s"
+                  .formatted(Workspace.DOWNLOADS, repository.toUri()));
+    }
+    home = Files.createDirectory(folder.resolve("server"));
+    run(home, "tar --strip-components=1 -xzf '" + artifact("distribution", ".tar.gz") + "'");
+  }
+
+  private static String run(Path in, String command) throws Exception {
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-c", command).directory(in.toFile()).redirectErrorStream(true);
+    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    shell.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    Process process = shell.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, process.waitFor(), () -> command + "\n" + output);
+    return output;
+  }
+
+  private static List<Path> files(Path root, String suffix) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+    }
+  }
+
+  private static Path artifact(String name, String suffix) throws IOException {
+    List<Path> found = files(repository.resolve("io/stillpoint/stillpoint-" + name), suffix);
+    assertFalse(found.isEmpty(), () -> name + " has no " + suffix);
+    return found.get(found.size() - 1);
+  }
+
+  @Test
+  void publishesSourcesJavadocAndStandalonePoms() throws Exception {
+    for (String library : List.of("api", "backend-support", "format", "tck")) {
+      artifact(library, "-sources.jar");
+      artifact(library, "-javadoc.jar");
+    }
+    for (Path pom : files(repository, ".pom")) {
+      String text = Files.readString(pom);
+      assertFalse(text.contains("<parent>"), pom::toString);
+      assertEquals(pom.toString().contains("-bom-"), text.contains("<dependencyManagement>"));
+    }
+    String bom = Files.readString(artifact("bom", ".pom"));
+    assertFalse(bom.matches("(?s).*<dependency>\\s*<groupId>(?!io.stillpoint<).*"), bom);
+    assertFalse(Files.exists(repository.resolve("io/stillpoint/stillpoint-engine")));
+  }
+
+  @Test
+  void sbomListsEveryShippedLibrary() throws Exception {
+    String sbom = Files.readString(artifact("distribution", "-cyclonedx.json"));
+    List<String> missing = new ArrayList<>();
+    for (Path jar : files(home, ".jar")) {
+      findUnlisted(jar.getFileName().toString(), Files.readAllBytes(jar), sbom, missing);
+    }
+    // The matrix behind contract:run is Stillpoint's own test code.
+    assertEquals(List.of("stillpoint-tck.jar"), missing);
+  }
+
+  private static void findUnlisted(String name, byte[] jar, String sbom, List<String> missing)
+      throws Exception {
+    byte[] digest = MessageDigest.getInstance("SHA-256").digest(jar);
+    if (!sbom.contains(HexFormat.of().formatHex(digest))) {
+      missing.add(name);
+    }
+    try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(jar))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (entry.getName().endsWith(".jar")) {
+          findUnlisted(name + "!" + entry.getName(), zip.readAllBytes(), sbom, missing);
+        }
+      }
+    }
+  }
+
+  @Test
+  void generatedProjectPassesInstallsAndUpdatesUnderLoad() throws Exception {
+    Path project = folder.resolve("book-shelf");
+    Path first = folder.resolve("first.jar");
+    Path jar = project.resolve("target/book-shelf.jar");
+    try (Workspace workspace = new Workspace()) {
+      String maven = mavenWithEmptyLocalRepository(workspace);
+      run(
+          folder,
+          maven
+              + " org.apache.maven.plugins:maven-archetype-plugin:3.4.0:generate"
+              + " -DarchetypeCatalog=internal -DarchetypeGroupId=io.stillpoint"
+              + " -DarchetypeArtifactId=stillpoint-backend-archetype -DarchetypeVersion="
+              + artifact("bom", ".pom").getParent().getFileName()
+              + " -DgroupId=com.example -DartifactId=book-shelf -Dpackage=com.example.shelf");
+      assertTrue(Files.exists(project.resolve(".gitignore")));
+      assertTrue(run(project, maven + " verify").contains("com.example.shelf.BookshelfBundleIT"));
+      assertFalse(Files.exists(folder.resolve("local/software/amazon")), "needs no AWS SDK");
+      Files.copy(jar, first);
+      run(project, "sed -i 's/PERMITS = 4/PERMITS = 8/' src/main/java/com/example/shelf/*.java");
+      run(project, maven + " package -DskipTests");
+    }
+    installAndUpdate(first, jar);
+  }
+
+  private static String mavenWithEmptyLocalRepository(Workspace workspace) throws IOException {
+    String cache = CACHE.formatted(workspace.linkThirdParties(folder.resolve("cache")).toUri());
+    Path settings = folder.resolve("settings.xml");
+    Files.writeString(settings, SETTINGS.formatted(repository.toUri(), cache));
+    return "mvn -B -ntp -gs '%s' -Dmaven.repo.local='%s/local'".formatted(settings, folder);
+  }
+
+  /** The template keeps its tables in memory, so the table is elsewhere during the update. */
+  private static void installAndUpdate(Path first, Path second) throws Exception {
+    Path data = folder.resolve("data");
+    // Replaces the checkout's script, which bash receives as $0, with the archive's.
+    List<String> released = List.of("bash", "-c", "exec '" + home + "/bin/stillpoint' \"$@\"");
+    try (ServerProcess server =
+            ServerProcess.start(data, released, Map.of("STILLPOINT_CLASS_CACHE", "off"));
+        TableWorkload load = TableWorkload.start(server.endpoint(), "Books", 4)) {
+      Files.writeString(data.resolve("etc/com.example.shelf-one.cfg"), "instance=one");
+      for (String change : List.of("install " + first, "update " + second + " --discard")) {
+        load.awaitAcknowledged();
+        server.command("backend:" + change);
+        server.awaitServing("one");
+        for (String move :
+            List.of(
+                "backend:swap Books --to one --volatile", "swap:back Books", "swap:finish Books")) {
+          server.command(move);
+          server.command("swap:status Books --wait");
+          load.awaitAcknowledged();
+        }
+      }
+      assertTrue(server.command("backend:info one").contains("8 of 8"));
+      load.stop();
+      load.assertNoErrors();
+      load.checkHistory();
+    }
+  }
+}
