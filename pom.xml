@@ -32,6 +32,7 @@
     <module>console</module>
     <!-- Assembles the distribution, so it follows all bundles. -->
     <module>runtime/launcher</module>
+    <module>runtime/junit</module>
     <module>examples/cities</module>
     <module>itests/tck</module>
     <module>itests/vendor</module>
@@ -512,6 +513,11 @@
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-launcher</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -634,6 +640,11 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
@@ -714,7 +725,6 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>

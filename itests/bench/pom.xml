@@ -90,11 +90,6 @@
       <artifactId>org.osgi.service.component.annotations</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-cassandra</artifactId>
     </dependency>
@@ -122,9 +117,12 @@
       <artifactId>de.flapdoodle.embed.mongo</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <scope>runtime</scope>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-junit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
     </dependency>
   </dependencies>
 

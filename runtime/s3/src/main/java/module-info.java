@@ -11,6 +11,7 @@ module io.stillpoint.s3 {
   requires software.amazon.awssdk.http.urlconnection;
   requires software.amazon.awssdk.regions;
   requires software.amazon.awssdk.services.s3;
+  requires software.amazon.awssdk.services.sts;
   requires software.amazon.awssdk.utils;
   requires static org.osgi.service.component.annotations;
 }

@@ -46,6 +46,7 @@ public final class Main implements Callable<Integer> {
   private Main() {
     benchmarks.put("lease", LeaseBenchmark::run);
     benchmarks.put("start", StartupBenchmark::runServer);
+    benchmarks.put("junit", ExtensionBenchmark::run);
     benchmarks.put("shell", StartupBenchmark::runShell);
     benchmarks.put("console", report -> new ConsoleBenchmark(report).run());
     benchmarks.put("workloads", report -> new WorkloadBenchmark(workloadOptions, report).run());

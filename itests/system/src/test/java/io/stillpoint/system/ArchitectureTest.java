@@ -118,6 +118,7 @@ class ArchitectureTest {
     "http, api support engine.request",
     "console, api support engine.admin plugins",
     "s3, api support engine.backup.store",
+    "junit, junit",
     "launcher, support plugins"
   })
   void moduleUsesOnlyItsDeclaredDependencies(String module, String allowed) {

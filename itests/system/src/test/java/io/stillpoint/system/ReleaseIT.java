@@ -91,7 +91,7 @@ class ReleaseIT {
 
   @Test
   void publishesSourcesJavadocAndStandalonePoms() throws Exception {
-    for (String library : List.of("api", "backend-support", "format", "tck")) {
+    for (String library : List.of("api", "backend-support", "format", "junit", "tck")) {
       artifact(library, "-sources.jar");
       artifact(library, "-javadoc.jar");
     }

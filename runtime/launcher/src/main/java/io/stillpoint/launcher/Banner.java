@@ -48,6 +48,18 @@ final class Banner {
         "");
   }
 
+  /** Returns the warning for {@code --no-auth}. */
+  static String withoutAuthentication(String address) {
+    return """
+        ********************************************************************************
+        *  WARNING: AUTHENTICATION IS OFF (--no-auth)
+        *  Anyone who can reach %s can read, change and delete every table.
+        *  Use this server only for tests and development.
+        ********************************************************************************
+        """
+        .formatted(address);
+  }
+
   /** Makes a program path absolute. A bare name is left for the PATH lookup. */
   private static String absoluteProgram(String program) {
     return program.contains("/")

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param data the data folder, if one was given
  * @param inMemory whether to use a temporary folder and keep tables in memory
  * @param instantTables whether table operations respond only once their effect is complete
+ * @param noAuth whether to serve unsigned requests on any address
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
@@ -27,6 +28,7 @@ record Invocation(
     Optional<Path> data,
     boolean inMemory,
     boolean instantTables,
+    boolean noAuth,
     OptionalInt port,
     Optional<String> host,
     Optional<Duration> startTimeout,
@@ -76,6 +78,7 @@ record Invocation(
     return new Invocation(
         Verb.EXEC,
         data,
+        false,
         false,
         false,
         OptionalInt.empty(),

@@ -64,6 +64,11 @@ final class LauncherOptions {
   boolean instantTables;
 
   @Option(
+      names = "--no-auth",
+      description = "Accept any credentials on any address. Only for tests and development.")
+  boolean noAuth;
+
+  @Option(
       names = "--port",
       paramLabel = "N",
       description = "Endpoint port (default: 8000; 0 selects a free port).")
@@ -72,7 +77,7 @@ final class LauncherOptions {
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
-      description = "Endpoint address (default: 127.0.0.1; others need a key).")
+      description = "Endpoint address (default: 127.0.0.1; others need a key or --no-auth).")
   String host;
 
   @Option(
@@ -124,6 +129,7 @@ final class LauncherOptions {
         Optional.ofNullable(options.data),
         options.inMemory,
         options.instantTables,
+        options.noAuth,
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
         Optional.ofNullable(options.startTimeout)
@@ -148,8 +154,8 @@ final class LauncherOptions {
     if (!name.equals("start") && (inMemory || port != null || host != null)) {
       throw usage("--in-memory, --port and --host apply only to start.");
     }
-    if (!name.equals("start") && instantTables) {
-      throw usage("--instant-tables applies only to start.");
+    if (!name.equals("start") && (instantTables || noAuth)) {
+      throw usage((noAuth ? "--no-auth" : "--instant-tables") + " applies only to start.");
     }
     if (startTimeout != null && (!name.equals("start") || startTimeout < 0)) {
       throw usage("--start-timeout applies only to start, and takes a number of seconds.");

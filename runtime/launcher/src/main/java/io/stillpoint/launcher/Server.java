@@ -44,16 +44,20 @@ final class Server {
    * @throws LaunchException if startup fails
    */
   int run(Consumer<String> onReady) throws LaunchException {
-    Distribution distribution = Distribution.find();
-    DataFolder folder =
-        invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder());
+    return run(
+        invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder()),
+        onReady);
+  }
+
+  /** Runs on an open folder, and closes it. */
+  int run(DataFolder folder, Consumer<String> onReady) throws LaunchException {
     ServerLog log = ServerLog.start(folder.log(), terminal, invocation.monitoring().logsJson());
     ShutdownHook onSignal = null;
     try {
       log.startAudit(DefaultFiles.settings(folder.etc()));
       String home = DefaultFiles.home(folder.etc());
       ServerFramework framework =
-          ServerFramework.create(distribution, folder, frameworkProperties());
+          ServerFramework.create(Distribution.find(), folder, frameworkProperties());
       onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));
       try {
         StartupProgress progress = new StartupProgress(invocation.startTimeout(), terminal::warn);
@@ -62,6 +66,9 @@ final class Server {
         terminal.info(
             Banner.text(
                 address, Readiness.adminAddress(framework.context()), folder, log.file(), program));
+        if (invocation.noAuth()) {
+          terminal.info(Banner.withoutAuthentication(address));
+        }
         log.openTerminal();
         onReady.accept(address);
       } catch (LaunchException | RuntimeException e) {
@@ -112,6 +119,7 @@ final class Server {
     invocation.host().ifPresent(host -> settings.put("stillpoint.http.host", host));
     invocation.monitoring().addTo(settings);
     settings.put("stillpoint.instantTables", Boolean.toString(invocation.instantTables()));
+    settings.put(Readiness.NO_AUTH, Boolean.toString(invocation.noAuth()));
     return settings;
   }
 

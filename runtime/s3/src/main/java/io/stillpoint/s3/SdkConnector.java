@@ -10,8 +10,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -19,6 +22,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.services.sts.endpoints.StsEndpointProvider;
 
 /** Keeps one AWS SDK client per address. */
 @Component(service = S3Connector.class)
@@ -43,10 +49,7 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
     S3ClientBuilder builder =
         S3Client.builder()
             .region(Region.of(address.region()))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT))
+            .httpClientBuilder(httpClient())
             .overrideConfiguration(settings -> settings.apiCallTimeout(CALL_TIMEOUT))
             // Many compatible servers lack trailing checksums. Uploads carry Content-MD5 instead.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -63,8 +66,36 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
     }
     if (!address.accessKey().isEmpty()) {
       builder.credentialsProvider(() -> credentials(address));
+    } else if (SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent()
+        && SdkSystemSetting.AWS_ACCESS_KEY_ID.getStringValue().isEmpty()) {
+      builder.credentialsProvider(webIdentity(address));
     }
     return builder;
+  }
+
+  private static UrlConnectionHttpClient.Builder httpClient() {
+    return UrlConnectionHttpClient.builder()
+        .connectionTimeout(CONNECT_TIMEOUT)
+        .socketTimeout(READ_TIMEOUT);
+  }
+
+  /**
+   * Replaces the SDK's own provider, whose STS client cannot find an HTTP client inside a bundle,
+   * and would send the token to AWS_ENDPOINT_URL. The client holds no threads or connections.
+   */
+  private static AwsCredentialsProvider webIdentity(Address address) {
+    String endpoint = System.getenv("AWS_ENDPOINT_URL_STS");
+    StsClient sts =
+        StsClient.builder()
+            .region(Region.of(address.region()))
+            .httpClientBuilder(httpClient())
+            .credentialsProvider(AnonymousCredentialsProvider.create())
+            .endpointProvider(
+                parameters ->
+                    StsEndpointProvider.defaultProvider()
+                        .resolveEndpoint(parameters.toBuilder().endpoint(endpoint).build()))
+            .build();
+    return StsWebIdentityTokenFileCredentialsProvider.builder().stsClient(sts).build();
   }
 
   private static AwsCredentials credentials(Address address) {

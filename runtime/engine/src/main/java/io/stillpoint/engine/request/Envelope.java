@@ -17,8 +17,8 @@ public interface Envelope {
   List<String> headers(String name);
 
   /**
-   * Returns whether the listener is on a loopback address. No other listener ever serves an
-   * unsigned request.
+   * Returns whether the listener is on a loopback address. No other listener serves an unsigned
+   * request, except with {@code --no-auth}.
    */
   boolean isLoopback();
 }

@@ -6,4 +6,10 @@ package io.stillpoint.engine.request;
  *
  * @param required whether every request must be signed
  */
-public record SignaturePolicy(boolean required) {}
+public record SignaturePolicy(boolean required) {
+  /** The framework property that is true if unsigned requests may arrive on any address. */
+  public static final String NO_AUTH = "stillpoint.noAuth";
+
+  /** The service property that says why the server must not start; empty if it may. */
+  public static final String REFUSAL = "stillpoint.refusal";
+}

@@ -132,11 +132,12 @@ public final class HttpComponent {
     }
     try {
       Settings requested = Settings.of(configuration, context::getProperty);
-      if (!requested.isLoopback() && (policy == null || !policy.required())) {
+      if (Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH))) {
+        LOG.warn("--no-auth: anyone who can reach {} can use every table.", requested.host());
+      } else if (!requested.isLoopback() && (policy == null || !policy.required())) {
         awaitKey(configuration, requested.host());
         return;
-      }
-      if (!requested.isLoopback() && requested.tls() == null) {
+      } else if (!requested.isLoopback() && requested.tls() == null) {
         LOG.warn(
             "Requests to {} are not encrypted. Set tlsCertificate and tlsKey in etc/{}.cfg, unless a proxy provides TLS.",
             requested.host(),
@@ -170,7 +171,7 @@ public final class HttpComponent {
       problem =
           "host is \""
               + host
-              + "\": without access keys the server listens on the loopback interface only. Start it on 127.0.0.1 and run key:create first.";
+              + "\": without access keys the server listens on the loopback interface only. Start it on 127.0.0.1 and run key:create first, or set STILLPOINT_ACCESS_KEY_ID and STILLPOINT_SECRET_ACCESS_KEY. For tests, pass --no-auth.";
       LOG.error("{}", problem);
     }
   }

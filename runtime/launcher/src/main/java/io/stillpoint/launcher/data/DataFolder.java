@@ -63,24 +63,28 @@ public final class DataFolder implements AutoCloseable {
   public static DataFolder temporary() throws LaunchException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir"));
     try {
-      Path folder = Files.createTempDirectory(parent, "stillpoint-", OWNER_ONLY_ATTRIBUTE);
-      return open(folder.toRealPath(), folder, true);
+      return temporary(Files.createTempDirectory(parent, "stillpoint-", OWNER_ONLY_ATTRIBUTE));
     } catch (IOException e) {
       throw unusable(parent, e);
     }
   }
 
+  /** Takes over an existing folder for an in-memory server. {@link #close} deletes it. */
+  public static DataFolder temporary(Path folder) throws IOException, LaunchException {
+    return open(folder.toRealPath(), folder, true);
+  }
+
   private static DataFolder open(Path root, Path asGiven, boolean temporary)
       throws IOException, LaunchException {
-    PermissionCheck permissions = new PermissionCheck();
-    permissions.checkRoot(root);
+    PermissionCheck permissions = new PermissionCheck(root);
+    permissions.checkRoot();
     DiskSpaceCheck.require(root, LOCK_AND_LOG_BYTES);
     for (String name : SUBFOLDERS) {
       Path folder = root.resolve(name);
       if (!Files.isDirectory(folder)) {
         Files.createDirectory(folder, OWNER_ONLY_ATTRIBUTE);
       }
-      if (!Files.isWritable(folder)) {
+      if (!name.equals("etc") && !Files.isWritable(folder)) {
         throw new AccessDeniedException(folder.toString());
       }
     }

@@ -66,7 +66,10 @@ public final class DefaultFiles {
    * #DEFAULT_HOME} if the settings use it and no file defines it.
    */
   static void writeMissing(Path etc, boolean inMemory) throws IOException, LaunchException {
-    writeIfAbsent(etc.resolve(SERVER_FILE), SERVER_TEXT);
+    boolean writable = Files.isWritable(etc);
+    if (writable) {
+      writeIfAbsent(etc.resolve(SERVER_FILE), SERVER_TEXT);
+    }
     Map<String, String> settings = new HashMap<>(read(etc.resolve(SERVER_FILE)));
     settings.putIfAbsent("home", DEFAULT_HOME);
     boolean used =
@@ -76,6 +79,12 @@ public final class DefaultFiles {
                     key.matches("home|default|place\\..*")
                         && settings.get(key).equals(DEFAULT_HOME));
     if (used && definitions(etc, DEFAULT_HOME).isEmpty()) {
+      if (!writable) {
+        throw new LaunchException(
+            ExitStatus.STORAGE,
+            "%s is read-only and does not define the instance '%s'. Add %s with the lines instance=%2$s and path=data/local.db, or set home= in %s to another instance."
+                .formatted(etc, DEFAULT_HOME, INSTANCE_FILE, SERVER_FILE));
+      }
       writeIfAbsent(etc.resolve(INSTANCE_FILE), inMemory ? MEMORY_TEXT : FILE_TEXT);
     }
   }

@@ -1,6 +1,5 @@
 package io.stillpoint.launcher.data;
 
-import com.sun.security.auth.module.UnixSystem;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import java.io.IOException;
@@ -12,13 +11,28 @@ import java.util.stream.Stream;
 /**
  * Rejects files and folders that other users can modify. The contents of {@code etc/} and {@code
  * deploy/} determine which code the server runs.
+ *
+ * <p>Two arrangements of containers are exempt: a read-only mount, and a data folder that was given
+ * to one of the server's groups, as by Kubernetes' {@code fsGroup}. That group may write anywhere.
  */
 final class PermissionCheck {
   private static final int GROUP_WRITE = 0020;
   private static final int OTHERS_WRITE = 0002;
   private static final int STICKY = 01000;
+  private static final int SET_GROUP_ID = 02000;
 
-  private final long uid = new UnixSystem().getUid();
+  private final Path root;
+  private final long uid;
+  private final boolean sharedWithGroup;
+
+  PermissionCheck(Path root) throws IOException {
+    ProcessAccess process = ProcessAccess.current();
+    this.root = root;
+    uid = process.uid();
+    sharedWithGroup =
+        process.groups().contains(id(root, "gid"))
+            && ((mode(root) & SET_GROUP_ID) != 0 || (id(root, "uid") == 0 && uid != 0));
+  }
 
   /**
    * Checks the data folder itself, since write access to it allows replacing {@code etc/}. A sticky
@@ -26,9 +40,9 @@ final class PermissionCheck {
    *
    * @throws LaunchException with the unsafe path and the command that fixes it
    */
-  void checkRoot(Path folder) throws IOException, LaunchException {
-    if ((mode(folder) & STICKY) == 0) {
-      check(folder);
+  void checkRoot() throws IOException, LaunchException {
+    if ((mode(root) & STICKY) == 0) {
+      check(root);
     }
   }
 
@@ -66,16 +80,19 @@ final class PermissionCheck {
 
   private void check(Path path) throws IOException, LaunchException {
     int mode = mode(path);
-    if ((mode & (GROUP_WRITE | OTHERS_WRITE)) != 0) {
+    boolean trustedGroup = sharedWithGroup && id(path, "gid") == id(root, "gid");
+    int forbidden = trustedGroup ? OTHERS_WRITE : GROUP_WRITE | OTHERS_WRITE;
+    if ((mode & forbidden) != 0 && !ProcessAccess.isMountedReadOnly(path)) {
       throw unsafe(
           path
               + " is writable by other users (mode "
               + Integer.toOctalString(mode & 07777)
-              + "), who could make this server run their code. Run: chmod go-w "
+              + "), who could make this server run their code. Run: chmod "
+              + (trustedGroup ? "o-w " : "go-w ")
               + path);
     }
-    int owner = (Integer) Files.getAttribute(path, "unix:uid");
-    if (owner != uid && owner != 0) {
+    long owner = id(path, "uid");
+    if (owner != uid && owner != 0 && !ProcessAccess.isMountedReadOnly(path)) {
       throw unsafe(
           path
               + " belongs to another user (uid "
@@ -85,6 +102,10 @@ final class PermissionCheck {
               + " "
               + path);
     }
+  }
+
+  private static long id(Path path, String kind) throws IOException {
+    return Integer.toUnsignedLong((Integer) Files.getAttribute(path, "unix:" + kind));
   }
 
   private static int mode(Path path) throws IOException {

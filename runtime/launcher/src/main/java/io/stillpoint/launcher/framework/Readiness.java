@@ -6,6 +6,7 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.IdentityFile;
+import io.stillpoint.support.config.SuppliedKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,9 +32,14 @@ import org.osgi.framework.wiring.BundleRevision;
  * listening.
  *
  * <p>The launcher cannot load bundle classes, so it reads service properties only. They are
- * documented in {@code BackendProperties}, {@code ServingInstances} and {@code Endpoint}.
+ * documented in {@code BackendProperties}, {@code ServingInstances}, {@code SignaturePolicy} and
+ * {@code Endpoint}.
  */
 public final class Readiness implements AllServiceListener, SynchronousBundleListener {
+  /** The framework property that is true with {@code --no-auth}. */
+  public static final String NO_AUTH = "stillpoint.noAuth";
+
+  private static final String SIGNATURE_POLICY = "io.stillpoint.engine.request.SignaturePolicy";
   private static final String STORAGE_ENGINE = "io.stillpoint.api.storage.StorageEngine";
   private static final String ENDPOINT = "io.stillpoint.http.Endpoint";
   private static final String REQUEST_HANDLER = "io.stillpoint.engine.request.RequestHandler";
@@ -66,8 +72,8 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       throws LaunchException, InterruptedException {
     Readiness readiness = new Readiness(context, home);
     String filter =
-        "(|(objectClass=%s)(objectClass=%s)(objectClass=%s)(objectClass=%s))"
-            .formatted(STORAGE_ENGINE, REQUEST_HANDLER, SERVING_INSTANCES, ENDPOINT);
+        Stream.of(STORAGE_ENGINE, REQUEST_HANDLER, SERVING_INSTANCES, SIGNATURE_POLICY, ENDPOINT)
+            .collect(Collectors.joining(")(objectClass=", "(|(objectClass=", "))"));
     try {
       context.addBundleListener(readiness);
       context.addServiceListener(readiness, filter);
@@ -297,10 +303,24 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       return new State(
           ExitStatus.FAILED, false, "the engine, which has not registered its RequestHandler");
     }
+    if (find(SERVING_INSTANCES, "(stillpoint.engine.serving=" + escaped(home) + ")") == null) {
+      return new State(
+          ExitStatus.FAILED,
+          false,
+          "the engine, which has not admitted the home instance '" + home + "' yet");
+    }
+    return keys();
+  }
+
+  /** Waits for the engine's verdict on {@code --no-auth} or a supplied key, if there is either. */
+  private State keys() throws LaunchException {
+    ServiceReference<?> policy = find(SIGNATURE_POLICY, null);
+    if (policy != null && !text(policy, "stillpoint.refusal").isEmpty()) {
+      throw new LaunchException(ExitStatus.USAGE, text(policy, "stillpoint.refusal"));
+    }
+    boolean asked = Boolean.parseBoolean(context.getProperty(NO_AUTH)) || SuppliedKey.isPresent();
     return new State(
-        ExitStatus.FAILED,
-        find(SERVING_INSTANCES, "(stillpoint.engine.serving=" + escaped(home) + ")") != null,
-        "the engine, which has not admitted the home instance '" + home + "' yet");
+        ExitStatus.STORAGE, policy != null || !asked, "the access keys in the metadata store");
   }
 
   private State endpoint() throws LaunchException {

@@ -79,7 +79,7 @@ public record DeployFolder(Path path) {
       }
       Set<PosixFilePermission> modes =
           Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS);
-      if (modes.contains(PosixFilePermission.GROUP_WRITE)
+      if ((modes.contains(PosixFilePermission.GROUP_WRITE) && !groupCanReplace(file))
           || modes.contains(PosixFilePermission.OTHERS_WRITE)) {
         throw new RejectedJarException(
             file + " is writable by other users, who could change it. Run: chmod go-w " + file);
@@ -87,5 +87,11 @@ public record DeployFolder(Path path) {
     } catch (IOException e) {
       throw new RejectedJarException(file + " cannot be inspected: " + e.getMessage() + ".");
     }
+  }
+
+  /** Returns whether the file's group may write to the folder, which the launcher has approved. */
+  private boolean groupCanReplace(Path file) throws IOException {
+    return Files.getPosixFilePermissions(path).contains(PosixFilePermission.GROUP_WRITE)
+        && Files.getAttribute(path, "posix:group").equals(Files.getAttribute(file, "posix:group"));
   }
 }

@@ -54,8 +54,9 @@ public final class AccessKeyCheck implements HealthCheck, MetricSource {
     if (!ring.isLoaded()) {
       return new Result(Result.Status.OK, "Not read yet");
     }
+    String open =
+        ring.isNoAuth() ? "None; serving anyone (--no-auth)" : "None; serving loopback only";
     return new Result(
-        Result.Status.OK,
-        ring.signaturesRequired() ? "Requests must be signed" : "None; serving loopback only");
+        Result.Status.OK, ring.signaturesRequired() ? "Requests must be signed" : open);
   }
 }

@@ -30,6 +30,15 @@ final class Credential {
     return key;
   }
 
+  String secret() {
+    return secret;
+  }
+
+  /** Returns false if the secret came from this server's environment instead of the store. */
+  boolean isDecrypted() {
+    return !key.encryptedSecret().isEmpty();
+  }
+
   /** Returns whether this key produced the signature. The comparison takes constant time. */
   boolean verify(RequestSignature signature, String stringToSign) {
     try {

@@ -4,10 +4,12 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Threads;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -60,12 +62,17 @@ public final class KeyRefresher {
   private void refresh() {
     try {
       ring.refresh();
-      SignaturePolicy policy = new SignaturePolicy(ring.signaturesRequired());
+      String refusal = ring.state().refusal().orElse("");
+      SignaturePolicy policy = new SignaturePolicy(ring.signaturesRequired() || !refusal.isEmpty());
       if (!policy.equals(published)) {
         if (registration != null) {
           registration.unregister();
         }
-        registration = context.registerService(SignaturePolicy.class, policy, null);
+        registration =
+            context.registerService(
+                SignaturePolicy.class,
+                policy,
+                FrameworkUtil.asDictionary(Map.of(SignaturePolicy.REFUSAL, refusal)));
         published = policy;
       }
     } catch (ServiceException | StorageException e) {

@@ -8,8 +8,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.request.Grant;
+import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,16 +55,22 @@ public final class KeyRing {
 
   private static final int SECRET_BYTES = 20;
 
-  /** The result of one refresh. Keys are identified by their IDs. */
+  /**
+   * The result of one refresh. Keys are identified by their IDs.
+   *
+   * @param refusal why the {@link StartOptions} cannot be honored
+   */
   record State(
       boolean signaturesRequired,
       Map<String, Credential> usable,
       Set<String> undecryptable,
-      List<String> problems) {}
+      List<String> problems,
+      Optional<String> refusal) {}
 
   private final KeyRows rows;
   private final KeyFolder folder;
   private final MasterKeyRotation rotation;
+  private final StartOptions options;
 
   /** Orders refreshes and changes, and guards {@link #revoked}. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -79,10 +88,13 @@ public final class KeyRing {
         new KeyFolder(
             Path.of(
                 Objects.requireNonNullElse(context.getProperty("stillpoint.data"), "."), "keys"),
-            settings));
+            settings),
+        StartOptions.of(
+            Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH)), System.getenv()));
   }
 
-  KeyRing(NameRegistry registry, KeyFolder folder) {
+  KeyRing(NameRegistry registry, KeyFolder folder, StartOptions options) {
+    this.options = options;
     rows = new KeyRows(registry);
     this.folder = folder;
     rotation = new MasterKeyRotation(rows, folder);
@@ -95,6 +107,11 @@ public final class KeyRing {
   /** Returns whether the keys have been read at least once. Does not block. */
   public boolean isLoaded() {
     return state != null;
+  }
+
+  /** Returns whether the server was started with {@code --no-auth}. */
+  public boolean isNoAuth() {
+    return options.noAuth();
   }
 
   /** Returns the operator's messages from the last refresh. Does not block. */
@@ -111,10 +128,15 @@ public final class KeyRing {
         && current.undecryptable().isEmpty();
   }
 
-  /** Returns whether there are active keys but none could be decrypted. Does not block. */
+  /**
+   * Returns whether there are active keys that cannot be used, and none could be decrypted. Does
+   * not block.
+   */
   public boolean lacksMasterKey() {
     State current = state;
-    return current != null && current.usable().isEmpty() && !current.undecryptable().isEmpty();
+    return current != null
+        && current.usable().values().stream().noneMatch(Credential::isDecrypted)
+        && !current.undecryptable().isEmpty();
   }
 
   /**
@@ -126,7 +148,8 @@ public final class KeyRing {
   }
 
   private Optional<String> masterKeyProblem(Map<String, Credential> usable) {
-    Optional<StoredKey> sample = usable.values().stream().map(Credential::key).findFirst();
+    Optional<StoredKey> sample =
+        usable.values().stream().filter(Credential::isDecrypted).map(Credential::key).findFirst();
     try {
       if (sample.isPresent()) {
         folder.masterKey(sample.get()).decrypt(sample.get());
@@ -285,8 +308,17 @@ public final class KeyRing {
     keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
     boolean required =
         syncFolder(!stored.isEmpty() || (state != null && state.signaturesRequired()), problems);
+    Optional<String> refusal = Optional.empty();
+    Optional<Credential> missing =
+        options.supplied().filter(own -> isAbsent(own.key(), stored, keys));
+    if (missing.isPresent()) {
+      refusal = storeSupplied(missing.get(), keys, deadline);
+      if (refusal.isEmpty()) {
+        return load(deadline);
+      }
+    }
     boolean converted = rotation.resume(active(keys), problems, deadline);
-    publish(required, keys, problems);
+    publish(required, keys, problems, refusal);
     List<StoredKey> restored =
         keys.stream().filter(key -> !key.isRevoked() && revoked.contains(key.id())).toList();
     for (StoredKey key : restored) {
@@ -296,6 +328,29 @@ public final class KeyRing {
           key.name());
     }
     return restored.isEmpty() && !converted ? keys : load(deadline);
+  }
+
+  private static boolean isAbsent(StoredKey key, List<VersionedRow> stored, List<StoredKey> keys) {
+    return stored.stream().noneMatch(row -> row.key().equals(key.name()))
+        && keys.stream().noneMatch(other -> other.id().equals(key.id()));
+  }
+
+  /** Stores the supplied key, or returns why it cannot. A revoked key is stored as revoked. */
+  private Optional<String> storeSupplied(Credential own, List<StoredKey> keys, Deadline deadline) {
+    StoredKey key = own.key();
+    try {
+      key = revoked.contains(key.id()) ? key : sharedMasterKey(keys).encrypt(key, own.secret());
+    } catch (ServiceException e) {
+      return Optional.of("Cannot store the supplied access key. " + e.getMessage());
+    }
+    try {
+      rows.put(key, deadline);
+      new AuditEvent(new Actor("server", "", ""), "key:supply", key.name(), AuditEvent.Result.DONE)
+          .record();
+    } catch (StaleRevisionException e) {
+      LOG.debug("Another server stored the key '{}' first.", key.name());
+    }
+    return Optional.empty();
   }
 
   /** Merges the revoked IDs with those on disk, and returns whether signatures are required. */
@@ -319,11 +374,15 @@ public final class KeyRing {
     }
   }
 
-  private void publish(boolean required, List<StoredKey> keys, List<String> problems) {
+  private void publish(
+      boolean required, List<StoredKey> keys, List<String> problems, Optional<String> refusal) {
     Map<String, Credential> usable = new HashMap<>();
     Set<String> undecryptable = new HashSet<>();
     for (StoredKey key : keys) {
       if (revoked.contains(key.id())) {
+        if (!isLoaded() && options.origin(key).isPresent()) {
+          LOG.warn("The supplied access key {} was revoked, and stays revoked.", key.id());
+        }
         continue;
       }
       Credential known = state != null ? state.usable().get(key.id()) : null;
@@ -332,13 +391,18 @@ public final class KeyRing {
             key.id(),
             known != null && known.key().equals(key) ? known : folder.masterKey(key).decrypt(key));
       } catch (IOException e) {
-        undecryptable.add(key.id());
+        // Servers that start together may each have generated a master key.
+        options
+            .origin(key)
+            .ifPresentOrElse(own -> usable.put(key.id(), own), () -> undecryptable.add(key.id()));
         problems.add(cannotDecrypt(key, e));
       }
     }
     masterKeyProblem(usable).ifPresent(problems::add);
+    Optional<String> conflict = refusal.or(() -> options.conflict(required, usable));
+    conflict.ifPresent(problems::add);
     problems.stream().filter(problem -> !problems().contains(problem)).forEach(LOG::error);
-    state = new State(required, usable, undecryptable, List.copyOf(problems));
+    state = new State(required, usable, undecryptable, List.copyOf(problems), conflict);
   }
 
   private <T> T locked(Function<Deadline, T> action) {

@@ -77,8 +77,10 @@ public final class SignatureAuthenticator implements Authenticator {
     }
   }
 
-  private static boolean acceptsUnsigned(KeyRing.State keys, @Nullable Envelope envelope) {
-    return !keys.signaturesRequired() && (envelope == null || envelope.isLoopback());
+  private boolean acceptsUnsigned(KeyRing.State keys, @Nullable Envelope envelope) {
+    return !keys.signaturesRequired()
+        && keys.refusal().isEmpty()
+        && (envelope == null || envelope.isLoopback() || ring.isNoAuth());
   }
 
   /** Returns the key that a signature names, after checking the signature's scope and time. */

@@ -27,7 +27,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests several servers' key rings on one metadata store, including restores of that store. */
 @Tag("DDB-10")
 class KeyRingTest {
+  private static final String ID = "STILLPOINT_ACCESS_KEY_ID";
+  private static final String SECRET = "STILLPOINT_SECRET_ACCESS_KEY";
+  private static final String VALID = "0123456789abcdef";
+
   @TempDir Path folders;
   private final TestBackend backend = TestBackend.inMemory();
   private final TestEngine engine = TestEngine.on(backend);
@@ -61,11 +67,20 @@ class KeyRingTest {
   }
 
   private KeyRing server(String name, String masterKey) {
+    return server(name, masterKey, StartOptions.of(false, Map.of()));
+  }
+
+  private KeyRing supplied(String name, String secret) {
+    return server(name, "", StartOptions.of(false, Map.of(ID, "APP", SECRET, secret)));
+  }
+
+  private KeyRing server(String name, String masterKey, StartOptions options) {
     return new KeyRing(
         engine.registry,
         new KeyFolder(
             folders.resolve(name),
-            new SettingsSource(EngineSettings.of(Map.of("masterKey", masterKey)))));
+            new SettingsSource(EngineSettings.of(Map.of("masterKey", masterKey)))),
+        options);
   }
 
   private static String create(KeyRing ring, String name) {
@@ -111,6 +126,85 @@ class KeyRingTest {
     ring.revoke("app");
     assertFalse(servesUnsigned(ring, true));
     assertFalse(servesUnsigned(server("new"), true));
+  }
+
+  @Test
+  void servesAnyoneWithNoAuthUnlessKeysExistOrExisted() {
+    StartOptions noAuth = StartOptions.of(true, Map.of());
+    KeyRing ring = server("a", "", noAuth);
+    assertTrue(servesUnsigned(ring, false));
+    create(ring, "app");
+    assertFalse(servesUnsigned(ring, false));
+    ring.revoke("app");
+    assertRefused(server("new", "", noAuth), "--no-auth is refused");
+    store.delete(KeyRows.COLLECTION, "app", row("app").revision(), deadline);
+    assertRefused(server("a", "", noAuth), "--no-auth is refused");
+  }
+
+  private static void assertRefused(KeyRing ring, String reason) {
+    String refusal = ring.state().refusal().orElse("none");
+    assertTrue(refusal.contains(reason) && !refusal.contains(VALID), refusal);
+    assertFalse(servesUnsigned(ring, true));
+  }
+
+  @Test
+  void storesOneSuppliedKeyForServersThatStartTogether() {
+    List<KeyRing> rings = IntStream.range(0, 6).mapToObj(i -> supplied("s" + i, VALID)).toList();
+    CompletableFuture.allOf(
+            rings.stream()
+                .map(
+                    ring ->
+                        CompletableFuture.runAsync(ring::refresh, task -> new Thread(task).start()))
+                .toArray(CompletableFuture[]::new))
+        .join();
+    for (KeyRing ring : rings) {
+      assertEquals(1, ring.refresh().size());
+      assertEquals(VALID, ring.state().usable().get("APP").secret());
+      assertFalse(ring.lacksMasterKey() || ring.state().refusal().isPresent());
+    }
+    assertEquals(
+        5,
+        rings.stream().filter(ring -> !ring.problems().isEmpty()).count(),
+        "warnings about the master key");
+  }
+
+  @Test
+  void keepsSuppliedKeyUntilRevokedAndThenForever() {
+    supplied("a", VALID).refresh();
+    assertEquals(Set.of("APP"), usable(server("a")));
+    assertRefused(supplied("a", VALID + "x"), "exists with another secret");
+    supplied("a", VALID).revoke("APP");
+    assertEquals(Set.of(), usable(supplied("a", VALID)));
+    assertEquals(Set.of(), usable(supplied("new", VALID)));
+
+    // A restore to before the key, and then a new key in its row.
+    store.delete(KeyRows.COLLECTION, "supplied-APP", row("supplied-APP").revision(), deadline);
+    assertEquals(Set.of(), usable(supplied("a", VALID)));
+    assertEquals(Set.of(), usable(supplied("newer", VALID)));
+    create(server("a"), "supplied-APP");
+    assertFalse(usable(supplied("newest", VALID)).contains("APP"));
+  }
+
+  @Test
+  void refusesInvalidSuppliedKeyWithoutStoringAnything() {
+    Map.of(
+            "set exactly one of " + SECRET,
+            Map.of(ID, "APP"),
+            "set exactly one of " + ID,
+            Map.of(ID, "APP", ID + "_FILE", "id", SECRET, VALID),
+            "at least 16",
+            Map.of(ID, "APP", SECRET, "short"),
+            "3 to 48",
+            Map.of(ID, VALID + "/", SECRET, VALID),
+            "/missing cannot be read",
+            Map.of(ID, "APP", SECRET + "_FILE", "/missing"))
+        .forEach(
+            (reason, variables) ->
+                assertRefused(server("a", "", StartOptions.of(false, variables)), reason));
+    Map<String, String> valid = Map.of(ID, "APP", SECRET, VALID);
+    assertRefused(server("a", "", StartOptions.of(true, valid)), "cannot be combined");
+    assertRefused(server("a", "file:/missing", StartOptions.of(false, valid)), "master key");
+    assertTrue(servesUnsigned(server("a"), true));
   }
 
   @Test
@@ -220,7 +314,8 @@ class KeyRingTest {
             engine.registry,
             new KeyFolder(
                 folders.resolve("a"),
-                new SettingsSource(Map.of("masterKey", old, "newMasterKey", next))));
+                new SettingsSource(Map.of("masterKey", old, "newMasterKey", next))),
+            StartOptions.of(false, Map.of()));
     assertEquals(Set.of(id), usable(ring), "an unreadable new key does no harm");
 
     Files.writeString(folders.resolve("next"), MasterKey.generate());

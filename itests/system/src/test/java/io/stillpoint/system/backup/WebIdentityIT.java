@@ -1,0 +1,86 @@
+package io.stillpoint.system.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.stillpoint.system.kill.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Signs in to a stub of STS and an empty bucket, since S3Proxy has no temporary credentials. */
+@Tag("BKP-2")
+@Tag("slow")
+class WebIdentityIT {
+  private static final String CREDENTIALS =
+      """
+      <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+      <AccessKeyId>TEMPORARY</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>
+      <SessionToken>session-of-%s</SessionToken><Expiration>%s</Expiration>
+      </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+      """;
+
+  private final Set<String> sessions = ConcurrentHashMap.newKeySet();
+
+  @Test
+  void exchangesTheCurrentTokenForCredentials(@TempDir Path data) throws Exception {
+    HttpServer stub =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    stub.createContext("/", this::respond);
+    stub.start();
+    String url = "http://127.0.0.1:" + stub.getAddress().getPort();
+    Files.write(
+        Files.createDirectory(data.resolve("etc")).resolve("io.stillpoint.backup.cfg"),
+        List.of("store=s3://backups", "store.endpoint=" + url));
+    Path token = data.resolve("token");
+    Map<String, String> environment =
+        Map.of(
+            "AWS_WEB_IDENTITY_TOKEN_FILE",
+            token.toString(),
+            "AWS_ROLE_ARN",
+            "arn:aws:iam::111122223333:role/backups",
+            "AWS_ENDPOINT_URL_STS",
+            url,
+            "AWS_ENDPOINT_URL",
+            "http://127.0.0.1:1");
+    try (ServerProcess server =
+        ServerProcess.start(data, List.of("env", "-u", "AWS_ACCESS_KEY_ID"), environment)) {
+      String failure = server.shell("backup:list");
+      assertTrue(failure.startsWith("1\n") && failure.contains(token.toString()), failure);
+      Files.writeString(token, "pod");
+      server.command("backup:list");
+      assertEquals(Set.of("session-of-pod"), sessions);
+    } finally {
+      stub.stop(0);
+    }
+  }
+
+  private void respond(HttpExchange exchange) throws IOException {
+    String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+    String body = "<ListBucketResult/>";
+    if (form.contains("Action=AssumeRoleWithWebIdentity")) {
+      body =
+          CREDENTIALS.formatted(
+              form.replaceFirst(".*WebIdentityToken=(\\w+).*", "$1"),
+              Instant.now().plusSeconds(3_600));
+    } else {
+      sessions.add("" + exchange.getRequestHeaders().getFirst("X-Amz-Security-Token"));
+    }
+    exchange.sendResponseHeaders(200, 0);
+    exchange.getResponseBody().write(body.getBytes(UTF_8));
+    exchange.close();
+  }
+}

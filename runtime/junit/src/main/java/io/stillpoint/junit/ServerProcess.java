@@ -1,0 +1,168 @@
+package io.stillpoint.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
+
+/**
+ * Runs the embedded distribution in a temporary folder. A process keeps the server's libraries,
+ * threads and system properties out of the tests' JVM.
+ */
+@SuppressWarnings("deprecation") // JUnit closes an AutoCloseable only since 5.13.
+final class ServerProcess implements AutoCloseable, Store.CloseableResource {
+  /** Allows for many parallel starts on a slow machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  private static final long POLL_MILLIS = 5;
+  private static final Pattern ENDPOINT = Pattern.compile("  endpoint  (\\S+)\\n");
+
+  private Path folder;
+  private Process process;
+  private URI endpoint;
+
+  private ServerProcess() {}
+
+  /**
+   * Starts a server and waits until it serves.
+   *
+   * @throws IllegalStateException if it cannot, after cleaning up
+   */
+  static ServerProcess start() {
+    ServerProcess server = new ServerProcess();
+    try {
+      server.launch();
+      server.endpoint = server.awaitEndpoint();
+      return server;
+    } catch (IOException | InterruptedException e) {
+      var failure = new IllegalStateException("Cannot start Stillpoint: " + e, e);
+      try {
+        server.close();
+      } catch (IOException cleanup) {
+        failure.addSuppressed(cleanup);
+      }
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw failure;
+    }
+  }
+
+  URI endpoint() {
+    return endpoint;
+  }
+
+  private void launch() throws IOException {
+    if (System.getProperty("os.name").startsWith("Windows")) {
+      throw new IOException("it needs a POSIX system. On Windows, use WSL or a container.");
+    }
+    folder = Files.createTempDirectory("stillpoint-junit-").toAbsolutePath();
+    unpack();
+    ProcessBuilder builder = new ProcessBuilder(command()).directory(folder.toFile());
+    // Agents, debug ports and access keys in the environment are meant for other processes.
+    builder.environment().keySet().removeIf(name -> name.matches("STILLPOINT_.*|.*JAVA_.*OPTIONS"));
+    process = builder.start();
+  }
+
+  private void unpack() throws IOException {
+    InputStream archive = ServerProcess.class.getResourceAsStream("server.zip");
+    if (archive == null) {
+      throw new IOException("server.zip is missing. Build stillpoint-junit with mvn package.");
+    }
+    // The stream would otherwise inflate the enclosing jar in tiny steps.
+    try (var zip = new ZipInputStream(new BufferedInputStream(archive, 1 << 16))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = folder.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+      }
+    }
+  }
+
+  private List<String> command() {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // These favor a quick start, and leave no file outside the folder.
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=96m"));
+    command.addAll(List.of("-Xms64m", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData"));
+    command.add("-Djava.io.tmpdir=" + folder);
+    if (Runtime.version().feature() >= 24) {
+      command.add("--enable-native-access=ALL-UNNAMED");
+      command.add("--sun-misc-unsafe-memory-access=allow");
+    }
+    command.addAll(List.of("-cp", "lib/*", "io.stillpoint.launcher.ChildServer"));
+    return command;
+  }
+
+  /** Polls, because a blocking read could be neither interrupted nor limited. */
+  private URI awaitEndpoint() throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    StringBuilder output = new StringBuilder();
+    while (true) {
+      boolean exited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      Matcher banner = ENDPOINT.matcher(output.append(available(process.getInputStream())));
+      if (banner.find()) {
+        return URI.create(banner.group(1));
+      }
+      if (exited || System.nanoTime() - start > TIMEOUT.toNanos()) {
+        String what = exited ? "exited with status " + process.exitValue() : "is still not ready";
+        throw new IOException(
+            "the server " + what + ". Its output: " + output + available(process.getErrorStream()));
+      }
+    }
+  }
+
+  private static String available(InputStream stream) throws IOException {
+    return new String(stream.readNBytes(stream.available()), UTF_8);
+  }
+
+  /** Prints the server's warnings, kills it and deletes its folder. Idempotent. */
+  @Override
+  public void close() throws IOException {
+    Process running = process;
+    process = null;
+    if (running != null) {
+      try {
+        System.err.print(available(running.getErrorStream()));
+      } finally {
+        kill(running);
+      }
+    }
+    if (folder != null && Files.exists(folder)) {
+      try (Stream<Path> paths = Files.walk(folder)) {
+        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+
+  /** Waits even if the thread has been interrupted, as after a test's timeout. */
+  private static void kill(Process process) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      process.destroyForcibly().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      interrupted = true;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}
