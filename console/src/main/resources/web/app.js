@@ -5,6 +5,7 @@ import { Modal, SignIn, showSignIn } from './dialogs.js';
 import { HealthPage, healthBadge, healthBanner } from './health.js';
 import { JobsPage } from './jobs.js';
 import { OverviewPage } from './overview.js';
+import { PluginsPage } from './plugins.js';
 import { PollerPage } from './poller.js';
 import { currentUser, dialog, onChange, poll, resources, signOut } from './store.js';
 import { TablesPage } from './tables.js';
@@ -17,8 +18,9 @@ const PAGES = [
   { title: 'Overview', view: OverviewPage, reads: ['backends', 'swaps', 'jobs', 'poller'] },
   { title: 'Tables', view: TablesPage, reads: ['tables', 'backends', 'metrics'] },
   { title: 'Backends', view: BackendsPage, reads: ['backends'] },
+  { title: 'Plugins', view: PluginsPage, reads: ['plugins', 'backends'] },
   { title: 'Jobs', view: JobsPage, reads: ['swaps', 'jobs', 'poller'] },
-  { title: 'Poller', view: PollerPage, reads: ['poller'] },
+  { title: 'Poller', view: PollerPage, reads: ['poller', 'backends'] },
   { title: 'Health', view: HealthPage, reads: [] },
 ];
 

@@ -1,6 +1,7 @@
 // Backend instances with their limits and load.
 
 import * as format from './format.js';
+import { isDropGauge } from './poller.js';
 import { traffic } from './store.js';
 import { badge, bar, card, el, empty, facts, notice, problem, table, withData } from './ui.js';
 
@@ -44,7 +45,9 @@ function backendCard(instance) {
       ['Storage contract', details.contract],
       ['Durable', summary.durable ? 'Yes' : 'No, in memory'],
       ['Largest batch', `${format.count(details.maxBatchEntries)} entries, ${format.bytes(details.maxBatchBytes)}`],
-      ...details.gauges.map((gauge) => [gauge.description, format.measurement(gauge)]),
+      ...details.gauges
+        .filter((gauge) => !isDropGauge(gauge))
+        .map((gauge) => [gauge.description, format.measurement(gauge)]),
     ]));
 }
 

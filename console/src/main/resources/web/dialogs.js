@@ -1,13 +1,13 @@
-// Signing in, and the dialogs that change swaps.
+// The frame of all dialogs, signing in, and the dialogs that change swaps.
 
 import * as format from './format.js';
 import { currentUser, post, resources, showDialog, signIn } from './store.js';
 import { Component, button, chip, el, h, notice, table } from './ui.js';
 
-const close = () => showDialog(null);
+export const close = () => showDialog(null);
 
 /** Runs `submit` with the form's fields, and shows its progress and its error. */
-class Form extends Component {
+export class Form extends Component {
   async submit(event) {
     event.preventDefault();
     const fields = new FormData(event.target);

@@ -5,10 +5,11 @@ import { Traffic } from './traffic.js';
 const SESSION_KEY = 'stillpoint.session';
 const READ_TIMEOUT_MILLIS = 15_000;
 const ACTION_TIMEOUT_MILLIS = 120_000;
+const UPLOAD_PART_BYTES = 256 * 1024;
 
 /** The pause between two reads of each resource under /api/, in seconds. */
 const INTERVALS = {
-  session: 3, requests: 1, swaps: 1, jobs: 1, backends: 2, poller: 2, health: 3, tables: 5, metrics: 5,
+  session: 3, requests: 1, swaps: 1, jobs: 1, backends: 2, poller: 2, health: 3, tables: 5, metrics: 5, plugins: 0.3,
 };
 
 /** Each resource has the last `data` that was read, and an `error` if the latest read failed. */
@@ -19,7 +20,8 @@ let changed = () => {};
 
 async function call(path, options, timeoutMillis, unreachable) {
   const session = sessionStorage.getItem(SESSION_KEY);
-  const headers = { 'Content-Type': 'application/json', ...(session && { Authorization: `Bearer ${session}` }) };
+  const type = options.body instanceof Blob ? 'application/octet-stream' : 'application/json';
+  const headers = { 'Content-Type': type, ...(session && { Authorization: `Bearer ${session}` }) };
   let response;
   let body;
   try {
@@ -40,6 +42,17 @@ export async function post(path, body = {}) {
   } finally {
     Object.values(resources).forEach((resource) => (resource.due = 0));
   }
+}
+
+/** Uploads a jar in parts, reporting the fraction sent, and returns the upload's ID. */
+export async function upload(file, onProgress) {
+  const { upload: id } = await post('plugins/upload', { name: file.name, size: file.size });
+  for (let start = 0; start < file.size; start += UPLOAD_PART_BYTES) {
+    onProgress(start / file.size);
+    const part = { method: 'POST', body: file.slice(start, start + UPLOAD_PART_BYTES) };
+    await call(`plugins/upload/${id}`, part, ACTION_TIMEOUT_MILLIS, 'The upload was interrupted. Nothing was changed.');
+  }
+  return id;
 }
 
 async function read(name) {

@@ -15,9 +15,12 @@ export function el(selector, ...rest) {
 
 const TONES = {
   good: ['OK', 'SERVING', 'ACTIVE', 'CUT_OVER', 'COMPLETED'],
-  warn: ['WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'STOPPING', 'DEGRADED', 'RETRYING', 'STALLED'],
-  bad: ['FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY'],
-  plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED'],
+  warn: [
+    'WARNING', 'CONNECTING', 'WAITING', 'ABORTING', 'STOPPING', 'DEGRADED', 'RETRYING', 'STALLED', 'ROLLED_BACK',
+    'MONITORED',
+  ],
+  bad: ['FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY', 'REJECTED', 'QUARANTINED', 'UNRESOLVED'],
+  plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED', 'STOPPED'],
 };
 
 /** Shows a state. Any state without a listed tone is work in progress. */

@@ -23,6 +23,13 @@ public interface Diagnostics {
   }
 
   /**
+   * Asks the backend to retry its {@link #deferredDrops} now, for an operator. Must not block.
+   *
+   * @since 1.1
+   */
+  default void retryDrops() {}
+
+  /**
    * Finds data that belongs to no table, for example after the catalog was restored. Never reports
    * data of a table that is live, being deleted or being created concurrently.
    */

@@ -339,6 +339,11 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
       }
 
       @Override
+      public void retryDrops() {
+        poller.wake(WakeReason.OPERATOR);
+      }
+
+      @Override
       public List<DeferredDrop> deferredDrops() {
         return poller.state().deferred();
       }

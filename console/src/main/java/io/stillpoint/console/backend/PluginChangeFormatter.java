@@ -41,13 +41,7 @@ final class PluginChangeFormatter {
   }
 
   private static String headline(PluginChange change) {
-    if (change.after().isEmpty()) {
-      return "Uninstalled %s %s.".formatted(change.bundle(), change.before());
-    }
-    String action =
-        change.before().isEmpty()
-            ? "Installed " + change.bundle()
-            : "Updated %s from %s to".formatted(change.bundle(), change.before());
-    return "%s %s. Serving: %s.".formatted(action, change.after(), Formats.names(change.serving()));
+    return change.headline()
+        + (change.after().isEmpty() ? "" : " Serving: " + Formats.names(change.serving()) + ".");
   }
 }

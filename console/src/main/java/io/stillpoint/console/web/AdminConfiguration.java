@@ -42,4 +42,10 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
       description = "Bearer token that grants access to /metrics, as file:PATH or env:NAME.",
       required = false)
   String metricsToken();
+
+  @AttributeDefinition(
+      description =
+          "Lets signed-in operators upload jars. Defaults to true only with trust=signed.",
+      required = false)
+  boolean pluginUpload();
 }

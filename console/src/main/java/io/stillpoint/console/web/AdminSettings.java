@@ -25,13 +25,16 @@ import java.util.stream.Stream;
  * @param ports the ports to try, in order
  * @param hosts additional names for the Host header, in lower case
  * @param tls empty for plain HTTP
+ * @param pluginUpload whether jars may be uploaded; empty to allow it only with {@code
+ *     trust=signed}
  */
 record AdminSettings(
     InetAddress host,
     List<Integer> ports,
     Set<String> hosts,
     Optional<ReloadingTls> tls,
-    SecretReference metricsToken) {
+    SecretReference metricsToken,
+    Optional<Boolean> pluginUpload) {
   static final String PID = "io.stillpoint.admin";
 
   private static final int FIRST_PORT = 9800;
@@ -66,7 +69,10 @@ record AdminSettings(
                 Path.of(Objects.toString(frameworkProperties.apply("stillpoint.data"), "")),
                 values.text("tlsCertificate", ""),
                 values.text("tlsKey", "")),
-            SecretReference.parse("metricsToken", values.text("metricsToken", "")));
+            SecretReference.parse("metricsToken", values.text("metricsToken", "")),
+            values.text("pluginUpload", "").isEmpty()
+                ? Optional.empty()
+                : Optional.of(values.flag("pluginUpload")));
     if ("".equals(settings.metricsToken().resolve())) {
       throw new IllegalArgumentException(
           "metricsToken=" + settings.metricsToken() + ": the token is empty");

@@ -26,11 +26,14 @@ final class Router implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
   private static final String API = "/api/";
   private static final String SWAPS = "/api/swaps/";
+  private static final String PLUGINS = "/api/plugins/";
+  private static final String UPLOAD_PARTS = "/api/plugins/upload/";
   private static final int MAX_AUDITED_PATH = 64;
 
   private final Shell shell;
   private final Sessions sessions;
   private final AccessPolicy access;
+  private final PluginApi plugins;
   private final StatusApi status;
 
   record Viewer(Optional<String> user, boolean mayRead) {}
@@ -41,7 +44,8 @@ final class Router implements HttpHandler {
     this.shell = shell;
     this.sessions = sessions;
     access = new AccessPolicy(settings, sessions);
-    status = new StatusApi(shell);
+    plugins = new PluginApi(shell, settings);
+    status = new StatusApi(shell, plugins);
   }
 
   @Override
@@ -143,6 +147,14 @@ final class Router implements HttpHandler {
           200,
           new SwapRequest(shell, exchange.readJson(), operator)
               .run(path.substring(SWAPS.length())));
+    } else if (path.startsWith(UPLOAD_PARTS)) {
+      exchange.sendJson(
+          200, plugins.append(path.substring(UPLOAD_PARTS.length()), exchange.binaryBody()));
+    } else if (path.startsWith(PLUGINS)) {
+      exchange.sendJson(
+          200, plugins.run(operator, path.substring(PLUGINS.length()), exchange.readJson()));
+    } else if (path.equals("/api/poller/wake")) {
+      exchange.sendJson(200, Map.of("output", shell.executeAs(operator, "poller:wake")));
     } else {
       throw HttpException.notFound();
     }

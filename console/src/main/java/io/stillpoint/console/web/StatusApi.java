@@ -27,7 +27,16 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class StatusApi {
   private static final Set<String> RESOURCES =
-      Set.of("requests", "backends", "tables", "swaps", "jobs", "poller", "health", "metrics");
+      Set.of(
+          "requests",
+          "backends",
+          "tables",
+          "swaps",
+          "jobs",
+          "poller",
+          "health",
+          "metrics",
+          "plugins");
 
   /** Limits the load that many open pages cause. */
   private static final Duration MAX_AGE = Duration.ofMillis(250);
@@ -35,6 +44,7 @@ final class StatusApi {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Shell shell;
+  private final PluginApi plugins;
   private final Map<String, Probe<Object>> probes = new ConcurrentHashMap<>();
 
   /** Cumulative counts, from which the page computes rates and percentiles. */
@@ -42,7 +52,8 @@ final class StatusApi {
 
   record Instance(BackendSummary summary, Optional<BackendDetails> details) {}
 
-  StatusApi(Shell shell) {
+  StatusApi(Shell shell, PluginApi plugins) {
+    this.plugins = plugins;
     this.shell = shell;
   }
 
@@ -72,6 +83,7 @@ final class StatusApi {
       case "swaps" -> shell.service(Swaps.class).list();
       case "jobs" -> shell.service(Jobs.class).list();
       case "poller" -> shell.service(Poller.class).status();
+      case "plugins" -> plugins.status();
       case "health" -> shell.service(HealthMonitor.class).recentResults();
       case "metrics" -> shell.service(MetricsCollector.class).collectContributed();
       default -> throw new IllegalArgumentException(resource);

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.support.audit.Actor;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
@@ -66,11 +67,21 @@ final class WebExchange {
     return exchange.getLocalAddress().getAddress().getHostAddress();
   }
 
-  /** Parses the body. Requiring the JSON media type rules out HTML forms. */
-  JsonNode readJson() throws IOException {
-    if (!header("Content-Type").startsWith(JSON)) {
-      throw new HttpException(415, "The Content-Type must be " + JSON + ".");
+  /** Requiring a media type rules out HTML forms. */
+  private void requireType(String type) {
+    if (!header("Content-Type").startsWith(type)) {
+      throw new HttpException(415, "The Content-Type must be " + type + ".");
     }
+  }
+
+  /** Returns the body, whose size the caller must limit. */
+  InputStream binaryBody() {
+    requireType("application/octet-stream");
+    return exchange.getRequestBody();
+  }
+
+  JsonNode readJson() throws IOException {
+    requireType(JSON);
     byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
     if (body.length > MAX_BODY_BYTES) {
       throw new HttpException(413, "The request is too large.");

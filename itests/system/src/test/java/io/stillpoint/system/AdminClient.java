@@ -66,6 +66,16 @@ public final class AdminClient {
         headers);
   }
 
+  /** Sends one part of an upload. */
+  HttpResponse<String> post(String path, byte[] part, String... headers) {
+    return send(
+        HttpRequest.newBuilder()
+            .header("Content-Type", "application/octet-stream")
+            .POST(HttpRequest.BodyPublishers.ofByteArray(part)),
+        path,
+        headers);
+  }
+
   private HttpResponse<String> send(HttpRequest.Builder request, String path, String... headers) {
     for (int i = 0; i < headers.length; i += 2) {
       request.setHeader(headers[i], headers[i + 1]);

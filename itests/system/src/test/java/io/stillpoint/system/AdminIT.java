@@ -9,11 +9,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.stillpoint.system.faulty.FaultyJar;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -43,6 +45,7 @@ class AdminIT {
           "/api/swaps",
           "/api/jobs",
           "/api/poller",
+          "/api/plugins",
           "/api/health",
           "/api/metrics");
 
@@ -259,6 +262,65 @@ class AdminIT {
               + " --account 000000000000, result=done");
     }
     assertContains(LOG, "swap:abort, resource=Moved --account 000000000000, result=failed");
+  }
+
+  private static HttpResponse<String> plugins(String action, String json, String session) {
+    return admin.post("/api/plugins/" + action, json.replace('\'', '"'), AUTHORIZATION, session);
+  }
+
+  private static String beginUpload(String name, long size, String session) {
+    String body = plugins("upload", "{'name':'" + name + "','size':" + size + "}", session).body();
+    return AdminClient.parse(body).get("upload").asText();
+  }
+
+  private static int sendPart(String id, byte[] part, String... headers) {
+    return admin.post("/api/plugins/upload/" + id, part, headers).statusCode();
+  }
+
+  @Test
+  @Tag("OPS-11")
+  void guardsUploads(@TempDir Path jars) throws Exception {
+    String session = bearer(signIn(admin.newToken()));
+    for (String action :
+        List.of("upload", "inspect", "install", "update", "stop", "uninstall", "lift")) {
+      assertEquals(401, plugins(action, "{}", "Bearer wrong").statusCode());
+    }
+    assertEquals(401, admin.post("/api/poller/wake", "{}").statusCode());
+    assertEquals(400, plugins("stop", "{'name':'--help'}", session).statusCode());
+    assertContains(plugins("stop", "{'name':'sqlite'}", session).body(), "home instance");
+    assertEquals(403, plugins("upload", "{'name':'a.jar','size':1}", session).statusCode());
+    assertContains(LOG, "resource=/api/plugins/upload, result=denied");
+
+    Path settings = data.resolve("etc/stillpoint.cfg");
+    String before = Files.readString(settings);
+    Files.writeString(settings, "trust=signed\n", StandardOpenOption.APPEND);
+    try {
+      assertEquals(413, plugins("upload", "{'name':'a','size':300000000}", session).statusCode());
+      String id = beginUpload("a.jar", 2, session);
+      assertEquals(401, sendPart(id, new byte[1]));
+      assertEquals(403, sendPart(id, new byte[1], AUTHORIZATION, session, "Origin", "http://a"));
+      assertEquals(
+          415, sendPart(id, new byte[1], AUTHORIZATION, session, "Content-Type", "text/plain"));
+      assertEquals(413, sendPart(id, new byte[3], AUTHORIZATION, session));
+      assertEquals(409, sendPart(id, new byte[1], AUTHORIZATION, session));
+      id = beginUpload("..", 2, session);
+      assertContains(plugins("inspect", "{'upload':'" + id + "'}", session).body(), "incomplete");
+
+      byte[] jar = Files.readAllBytes(FaultyJar.write(jars.resolve("a.jar"), "unsigned", ""));
+      for (String action : List.of("install", "inspect")) {
+        id = beginUpload("../../deploy/a\\n.jar", jar.length, session);
+        assertEquals(200, sendPart(id, jar, AUTHORIZATION, session));
+        assertContains(
+            plugins(action, "{'upload':'" + id + "'}", session).body(),
+            action.equals("install") ? "Inspect the upload first" : "is not signed");
+      }
+      assertContains(LOG, "action=upload, resource=_._.._deploy_a_.jar sha256=");
+      try (Stream<Path> left = Files.list(data.resolve("deploy"))) {
+        assertEquals(List.of(), left.toList());
+      }
+    } finally {
+      Files.writeString(settings, before);
+    }
   }
 
   @Test

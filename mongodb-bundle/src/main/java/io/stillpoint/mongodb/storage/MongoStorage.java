@@ -293,6 +293,11 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   }
 
   @Override
+  public void retryDrops() {
+    poller.wake(WakeReason.OPERATOR);
+  }
+
+  @Override
   public List<DeferredDrop> deferredDrops() {
     return poller.state().deferred();
   }

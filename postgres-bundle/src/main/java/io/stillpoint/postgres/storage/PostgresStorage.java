@@ -140,7 +140,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   @Override
   public StoredTable create(NewTable table, Deadline deadline) {
     return wakePollerOnFailure(
-        WakeReason.TABLE_DELETED, () -> current.get().layout().create(table, deadline));
+        WakeReason.CREATION_FAILED, () -> current.get().layout().create(table, deadline));
   }
 
   /**
@@ -273,6 +273,11 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
         } catch (TransientException e) {
           return List.of();
         }
+      }
+
+      @Override
+      public void retryDrops() {
+        poller.wake(WakeReason.OPERATOR);
       }
 
       @Override

@@ -43,6 +43,16 @@ public record PluginChange(
     Objects.requireNonNull(note, "note");
   }
 
+  /** Returns a sentence that names the action, the bundle and its versions. */
+  public String headline() {
+    if (after.isEmpty()) {
+      return "Uninstalled %s %s.".formatted(bundle, before);
+    }
+    return before.isEmpty()
+        ? "Installed %s %s.".formatted(bundle, after)
+        : "Updated %s from %s to %s.".formatted(bundle, before, after);
+  }
+
   /** Returns a copy with a sentence appended to the note. */
   public PluginChange withNote(String addition) {
     return new PluginChange(

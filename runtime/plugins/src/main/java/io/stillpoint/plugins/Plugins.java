@@ -57,6 +57,18 @@ public interface Plugins {
    */
   PluginChange updateInPlace(String backend, boolean discard);
 
+  /** Runs the checks that precede an install or update, and describes the jar. Changes nothing. */
+  PluginSummary inspect(Path jar);
+
+  /** Returns the installed backends, ordered by name. Does not wait for a running change. */
+  List<PluginSummary> installed();
+
+  /** Returns the latest changes since the server started, newest first. Does not block. */
+  List<PluginActivity> activity();
+
+  /** Returns the trust policy: {@code any}, {@code pinned}, {@code signed} or {@code invalid}. */
+  String trust();
+
   /** Returns the rejected changes to {@code deploy/}, ordered by file name. */
   List<RejectedFile> rejectedFiles();
 }

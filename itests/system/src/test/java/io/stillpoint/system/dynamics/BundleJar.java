@@ -19,7 +19,7 @@ import java.util.jar.Manifest;
 import java.util.zip.Deflater;
 
 /** Writes copies of the SQLite bundle with modified manifests. */
-final class BundleJar {
+public final class BundleJar {
   static final String SQLITE = "bundles/2-storage/stillpoint-sqlite.jar";
 
   private BundleJar() {}
@@ -30,7 +30,7 @@ final class BundleJar {
   }
 
   /** Writes the bundle with a different version. */
-  static Path withVersion(Path to, String version) throws IOException {
+  public static Path withVersion(Path to, String version) throws IOException {
     return withVersion(SQLITE, to, version);
   }
 
@@ -42,7 +42,7 @@ final class BundleJar {
   /**
    * Writes the bundle as a third-party backend, with its own symbolic name and configuration PID.
    */
-  static Path asVendor(Path to, String symbolicName) throws IOException {
+  public static Path asVendor(Path to, String symbolicName) throws IOException {
     return withHeaders(
         SQLITE,
         to,
@@ -55,7 +55,7 @@ final class BundleJar {
   }
 
   /** Writes the bundle with the given manifest headers replaced. */
-  static Path withHeaders(Path to, Map<String, String> headers) throws IOException {
+  public static Path withHeaders(Path to, Map<String, String> headers) throws IOException {
     return withHeaders(SQLITE, to, headers, component -> component);
   }
 

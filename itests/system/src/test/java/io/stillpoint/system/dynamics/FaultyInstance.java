@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.waiters.DynamoDbWaiter;
 
 /** Controls one instance of the faulty backend. Its bundle, instance and table share a name. */
-record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name) {
+public record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name) {
   /** Returns the {@code stillpoint.cfg} line that places the table on the instance. */
   static String placementRule(String name) {
     return "place." + name + "=" + name;
@@ -36,7 +36,7 @@ record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name) {
   }
 
   /** Installs the bundle and creates a table with two items. */
-  FaultyInstance installWithTable(Path folder) throws IOException {
+  public FaultyInstance installWithTable(Path folder) throws IOException {
     assertEquals(List.of(name), install(folder, "").call("serving"));
     sdk.createTable(
         r ->
@@ -64,13 +64,13 @@ record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name) {
   }
 
   /** Reads one of the items. */
-  void get() {
+  public void get() {
     assertEquals(
         key("a"), sdk.getItem(r -> r.tableName(name).key(key("a")).consistentRead(true)).item());
   }
 
   /** Sets the fault for subsequent calls. An empty string restores normal behavior. */
-  void inject(String fault) {
+  public void inject(String fault) {
     ServiceHandle.of(server.context(), "java.util.function.Consumer", name).call("accept", fault);
   }
 }

@@ -14,6 +14,7 @@ import org.openqa.selenium.InvalidElementStateException;
 import org.openqa.selenium.NotFoundException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -81,6 +82,28 @@ final class Browser implements AutoCloseable {
           driver.findElement(By.cssSelector(selector)).sendKeys(text);
           return true;
         });
+  }
+
+  void chooseFile(Path file) throws Exception {
+    await(
+        "a file can be chosen",
+        () -> {
+          driver.findElement(By.cssSelector("[type=file]")).sendKeys(file.toString());
+          return true;
+        });
+  }
+
+  /** Checks every box in the open dialog. */
+  void acceptAll() {
+    driver.findElements(By.cssSelector("dialog [type=checkbox]")).forEach(WebElement::click);
+  }
+
+  /** Saves the window as on a desktop and as on a phone. */
+  void screenshots(String name) throws IOException {
+    screenshot(name);
+    emulate(390, "dark");
+    screenshot(name + "-phone");
+    emulate(1280, "light");
   }
 
   /** Waits until the page's text, with single spaces for all whitespace, contains a match. */

@@ -2,6 +2,7 @@ package io.stillpoint.system.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stillpoint.postgres.TestServer;
@@ -9,7 +10,11 @@ import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.Waits;
+import io.stillpoint.system.dynamics.BundleJar;
+import io.stillpoint.system.dynamics.FaultyInstance;
 import io.stillpoint.system.dynamics.TableWorkload;
+import io.stillpoint.system.faulty.FaultyBackend;
+import io.stillpoint.system.faulty.FaultyJar;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.load.SdkClient;
 import java.nio.file.Files;
@@ -18,6 +23,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,9 +32,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
 /**
  * Operates the web console in Chromium, and leaves screenshots of its states in {@code
@@ -44,7 +52,7 @@ class ConsoleIT {
   private Browser browser;
 
   @BeforeEach
-  void start() {
+  void start(TestInfo test) {
     database = TestServer.createDatabase();
     server =
         FelixServer.start(
@@ -54,7 +62,11 @@ class ConsoleIT {
                 "io.stillpoint.sqlite-local.cfg",
                 FelixServer.localConfig("path=data/local.db"),
                 "io.stillpoint.postgres-pg.cfg",
-                PostgresServers.instanceConfig(database)));
+                PostgresServers.instanceConfig(database),
+                "stillpoint.cfg",
+                test.getDisplayName().contains("Quarantine")
+                    ? List.of("place.faulty=faulty")
+                    : List.of()));
     server.awaitServing("pg");
     admin = new AdminClient(server);
     browser = new Browser();
@@ -66,6 +78,7 @@ class ConsoleIT {
       assertEquals(List.of(), browser.errors());
     } finally {
       server.close();
+      System.clearProperty(FaultyBackend.RELEASE);
       browser.close();
       TestServer.dropDatabase(database);
     }
@@ -118,12 +131,124 @@ class ConsoleIT {
     visit("Jobs", "Orders Backup Copying Copying · \\d+%.*Orders Backup Completed");
     admin.shell("job:cancel", job);
     visit("Backends", "io.stillpoint.postgres \\d.*Snapshot permits used 0 of");
+    assertFalse(browser.text().contains("Drop poller"));
     try (Connection holder = lockAllRelations("ACCESS SHARE");
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
       sdk.deleteTable(request -> request.tableName("Orders"));
-      visit("Poller", "Lock holder.*Orders pg.*AccessShareLock");
+      visit(
+          "Poller",
+          "Retrying 1 table cannot be dropped yet.*Lock holder.*Orders pg.*AccessShareLock");
+      browser.click("Wake now");
+      browser.awaitText("Operator request 1.*operator request \\(1\\)");
+      browser.awaitText("table deleted \\(1\\)");
+      browser.screenshots("poller");
       holder.rollback();
     }
+  }
+
+  @Test
+  @Tag("OPS-11")
+  void updatesBundleUnderLoadAndShowsRejections(@TempDir Path jars) throws Exception {
+    browser.open(admin.address());
+    visit("Plugins", "sqlite 0.1.0.* Active local Not signed.*Uploads are off");
+    Files.write(data.resolve("etc/io.stillpoint.admin.cfg"), List.of("pluginUpload=true"));
+    browser.click("Update sqlite");
+    signIn(admin.newToken());
+    try (TableWorkload load = TableWorkload.start(server, "Orders", 2)) {
+      upload(sign(BundleJar.withVersion(jars.resolve("sqlite-0.1.7.jar"), "0.1.7")));
+      browser.awaitText("→ 0.1.7 Signature Signed by CN=Example Vendor");
+      browser.screenshots("plugin-review");
+      browser.click("Update now");
+      browser.awaitText(
+          "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Drain requests Stop Start Wait for instances Resume requests Save .*Clients saw a pause of");
+      load.awaitAcknowledged();
+
+      // The class exists, so the jar passes verification, but it is not an activator.
+      browser.click("Update sqlite");
+      upload(
+          BundleJar.withHeaders(
+              jars.resolve("broken.jar"),
+              Map.of(
+                  "Bundle-Version", "0.1.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings")));
+      browser.click("Update now");
+      browser.awaitText(
+          "Rolled back .*Start Roll back Resume requests .*0.1.7 is serving again. Clients saw");
+      load.awaitAcknowledged();
+
+      browser.click("Update sqlite");
+      upload(
+          BundleJar.withHeaders(
+              jars.resolve("hostile.jar"),
+              Map.of("Bundle-Version", "<img src=x onerror=alert(1)>")));
+      browser.awaitText("Rejected Verify hostile.jar has the Bundle-Version '<img src=x");
+      browser.screenshots("plugin-rejected");
+      browser.click("Cancel");
+      load.stop();
+      load.assertNoErrors();
+      load.checkHistory();
+    }
+    browser.awaitText("sqlite 0.1.7 \\S+ Active local Signed by CN=Example Vendor");
+    browser.screenshots("plugin-changes");
+  }
+
+  @Test
+  @Tag("OPS-11")
+  void managesBundlesAndQuarantine(@TempDir Path jars) throws Exception {
+    browser.open(admin.address());
+    visit("Plugins", "Uploads are off");
+    Files.write(data.resolve("etc/io.stillpoint.admin.cfg"), List.of("pluginUpload=true"));
+    browser.click("Install");
+    signIn(admin.newToken());
+    upload(FaultyJar.write(jars.resolve("extra.jar"), "extra", "blocks in deactivation"));
+    browser.click("Install now");
+    browser.awaitText("com.example.extra Active extra .*Install extra.jar \\S+ Completed");
+    for (String action : List.of("Stop", "Start", "Uninstall")) {
+      browser.click(action + " extra");
+      browser.awaitText(action + " extra\\?");
+      browser.acceptAll();
+      browser.screenshot("plugin-" + action.toLowerCase(Locale.ROOT));
+      browser.click(action);
+      if (action.equals("Stop")) {
+        browser.awaitText("Running Verify Drain requests Stop Install");
+        System.setProperty(FaultyBackend.RELEASE, "true");
+      }
+      browser.awaitText(action + " com.example.extra \\S+ Completed");
+      browser.awaitText(action.equals("Start") ? "extra Active extra" : "^(?!.*extra Active)");
+    }
+    try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {
+      FaultyInstance faulty = new FaultyInstance(server, sdk, "faulty").installWithTable(jars);
+      faulty.inject("return wrong key");
+      for (int i = 0; i < 5; i++) {
+        assertThrows(DynamoDbException.class, faulty::get);
+      }
+      faulty.inject("");
+      browser.awaitText("faulty 5 violations Quarantined");
+      browser.screenshots("plugin-quarantine");
+      browser.click("Lift quarantine of faulty");
+      browser.click("Lift quarantine");
+      browser.awaitText("^(?!.*violations)");
+      faulty.get();
+    }
+  }
+
+  private void upload(Path jar) throws Exception {
+    browser.chooseFile(jar);
+    browser.click("Upload");
+  }
+
+  private static Path sign(Path jar) throws Exception {
+    for (String command :
+        List.of(
+            "keytool -genkeypair -alias vendor -keyalg EC -dname CN=Example_Vendor",
+            "jarsigner " + jar.getFileName() + " vendor")) {
+      List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+      words.replaceAll(word -> word.replace('_', ' '));
+      words.set(0, Path.of(System.getProperty("java.home"), "bin", words.get(0)).toString());
+      words.addAll(1, List.of("-keystore", "keys.p12", "-storepass", "changeit"));
+      assertEquals(
+          0, new ProcessBuilder(words).directory(jar.getParent().toFile()).start().waitFor());
+    }
+    return jar;
   }
 
   @Test

@@ -4,8 +4,10 @@ package io.stillpoint.support.drop;
 public enum WakeReason {
   START("instance started"),
   TIMER("timer"),
+  OPERATOR("operator request"),
   OTHER_SERVER("notified by another server"),
   TABLE_DELETED("table deleted"),
+  CREATION_FAILED("table creation failed"),
   TABLE_CHANGED("table definition changed"),
   SNAPSHOT_DRAINED("snapshot fully read"),
   SNAPSHOT_FAILED("snapshot failed"),

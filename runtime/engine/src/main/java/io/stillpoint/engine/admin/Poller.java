@@ -16,6 +16,6 @@ public interface Poller {
    */
   PollerStatus status();
 
-  /** Requests a reconciliation pass and returns without waiting for it. */
+  /** Requests a reconciliation pass and a retry of deferred drops, without waiting for them. */
   void wake();
 }

@@ -30,7 +30,7 @@ import javax.xml.stream.XMLStreamReader;
  */
 public final class JarVerifier {
   /** Bounds the time and disk space that a highly compressed jar can take. */
-  private static final long MAX_UNPACKED_BYTES = 1024L * JarLimits.MIB;
+  static final long MAX_UNPACKED_BYTES = 1024L * JarLimits.MIB;
 
   private static final int MAX_CLASSES = 200_000;
   private static final int BUFFER_BYTES = 1 << 16;

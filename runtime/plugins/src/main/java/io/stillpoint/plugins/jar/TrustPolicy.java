@@ -1,17 +1,15 @@
 package io.stillpoint.plugins.jar;
 
+import io.stillpoint.plugins.PluginSummary.Signer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.CodeSigner;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.cert.Certificate;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 import java.util.Set;
@@ -77,6 +75,11 @@ public final class TrustPolicy {
     return new TrustPolicy(mode, digests(properties, SHA256), digests(properties, CERTIFICATES));
   }
 
+  /** Returns {@code any}, {@code pinned} or {@code signed}. */
+  public String mode() {
+    return mode;
+  }
+
   private static Set<String> digests(Properties properties, String key) {
     return Arrays.stream(properties.getProperty(key, "").split("[,\\s]+", -1))
         .map(digest -> digest.replace(":", "").toLowerCase(Locale.ROOT))
@@ -118,16 +121,18 @@ public final class TrustPolicy {
   /** Returns why the jar is not fully signed with a trusted certificate, or null if it is. */
   private String signatureProblem(Path file) {
     try (JarFile jar = new JarFile(file.toFile(), true)) {
-      for (JarEntry entry : Collections.list(jar.entries())) {
-        // JarFile reports the signers of an entry only after it has been read to the end.
-        try (InputStream in = jar.getInputStream(entry)) {
-          in.transferTo(java.io.OutputStream.nullOutputStream());
+      JarSigners reader = new JarSigners(jar);
+      for (JarEntry entry : reader.signableEntries()) {
+        List<String> digests = reader.of(entry).stream().map(Signer::sha256).toList();
+        if (digests.isEmpty()) {
+          return "its entry " + entry.getName() + " is not signed.";
         }
-        if (!entry.isDirectory() && !isSignature(entry.getName())) {
-          String problem = signatureProblem(entry);
-          if (problem != null) {
-            return problem;
-          }
+        if (Collections.disjoint(digests, certificates)) {
+          return "it is signed with the certificate of SHA-256 "
+              + digests.get(0)
+              + ", which "
+              + CERTIFICATES
+              + " does not list.";
         }
       }
       return null;
@@ -136,29 +141,6 @@ public final class TrustPolicy {
     } catch (IOException | GeneralSecurityException e) {
       return "its signature cannot be read (" + e.getMessage() + ").";
     }
-  }
-
-  private String signatureProblem(JarEntry entry) throws GeneralSecurityException {
-    CodeSigner[] signers = entry.getCodeSigners();
-    if (signers == null || signers.length == 0) {
-      return "its entry " + entry.getName() + " is not signed.";
-    }
-    String untrusted = null;
-    for (CodeSigner signer : signers) {
-      Certificate certificate = signer.getSignerCertPath().getCertificates().get(0);
-      String digest =
-          HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
-      if (certificates.contains(digest)) {
-        return null;
-      }
-      untrusted = digest;
-    }
-    return "it is signed with the certificate of SHA-256 "
-        + untrusted
-        + ", which "
-        + CERTIFICATES
-        + " does not list.";
   }
 
   /**

@@ -3,6 +3,7 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.PluginActivity.Step;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.jar.JarVerifier;
 import io.stillpoint.plugins.jar.PluginJar;
@@ -27,12 +28,15 @@ final class BundleInstaller {
   private final BundleLifecycle lifecycle;
   private final RequirementChecker requirements;
   private final JarStore jars;
+  private final ChangeJournal journal;
 
   BundleInstaller(
       FrameworkOperations framework,
       BundleLifecycle lifecycle,
       RequirementChecker requirements,
-      JarStore jars) {
+      JarStore jars,
+      ChangeJournal journal) {
+    this.journal = journal;
     this.framework = framework;
     this.lifecycle = lifecycle;
     this.requirements = requirements;
@@ -41,7 +45,7 @@ final class BundleInstaller {
 
   /** A bundle change. Returns null if there was nothing to do. */
   @FunctionalInterface
-  private interface Step {
+  private interface Action {
     PluginChange run() throws RejectedJarException, BundleException, InterruptedException;
   }
 
@@ -64,11 +68,14 @@ final class BundleInstaller {
 
   private PluginChange installAndStart(PluginJar jar)
       throws RejectedJarException, BundleException, InterruptedException {
+    journal.step(Step.START);
     Bundle bundle = framework.install(jar.file(), jar.symbolicName());
     try {
       framework.start(bundle);
     } catch (BundleException e) {
+      journal.step(Step.ROLL_BACK);
       framework.uninstall(bundle);
+      journal.rolledBack();
       throw new RejectedJarException(
           jar.title()
               + " failed to start: "
@@ -76,6 +83,7 @@ final class BundleInstaller {
               + " It was uninstalled.");
     }
     jars.setInstalled(bundle, jar);
+    journal.step(Step.WAIT);
     return awaitInstances(bundle, change(jar, "", List.of(), ""));
   }
 
@@ -119,27 +127,28 @@ final class BundleInstaller {
     void require() throws RejectedJarException;
   }
 
-  private PluginChange applyAndPersist(PluginJar jar, Precondition condition, Step step)
+  private PluginChange applyAndPersist(PluginJar jar, Precondition condition, Action action)
       throws RejectedJarException, BundleException, InterruptedException {
     return deleteCopyIfUnused(
         jar,
         () -> {
           condition.require();
+          journal.step(Step.STAGE);
           JarStore.Staged staged = jars.stage(jar);
           try {
-            return persist(step.run(), jar, staged);
+            return persist(action.run(), jar, staged);
           } finally {
             jars.delete(staged.temporary());
           }
         });
   }
 
-  /** Runs a step, and deletes the private copy of the jar if the step fails or changes nothing. */
-  private PluginChange deleteCopyIfUnused(PluginJar jar, Step step)
+  /** Runs an action, and deletes the private copy of the jar if it fails or changes nothing. */
+  private PluginChange deleteCopyIfUnused(PluginJar jar, Action action)
       throws RejectedJarException, BundleException, InterruptedException {
     PluginChange change = null;
     try {
-      change = step.run();
+      change = action.run();
       return change;
     } finally {
       if (change == null) {
@@ -274,7 +283,7 @@ final class BundleInstaller {
     return bundle;
   }
 
-  private void checkRequirements(PluginJar jar) throws RejectedJarException {
+  void checkRequirements(PluginJar jar) throws RejectedJarException {
     List<String> missing = requirements.missing(jar);
     if (!missing.isEmpty()) {
       throw new RejectedJarException(
@@ -392,6 +401,7 @@ final class BundleInstaller {
   }
 
   void start(Bundle bundle) {
+    journal.step(Step.START);
     try {
       framework.start(bundle);
     } catch (BundleException e) {
@@ -420,6 +430,7 @@ final class BundleInstaller {
   }
 
   private PluginChange persist(PluginChange change, PluginJar jar, JarStore.Staged staged) {
+    journal.step(Step.COMMIT);
     try {
       jars.commit(jar, staged);
       return change;

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.engine.admin.InstanceControl.Suspension;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.PluginActivity.Step;
 import io.stillpoint.plugins.PluginChange;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +38,14 @@ final class BundleLifecycle {
   private final FrameworkOperations framework;
   private final InstanceControl engine;
   private final BackendBundles bundles;
+  private final ChangeJournal journal;
 
-  BundleLifecycle(FrameworkOperations framework, InstanceControl engine, BackendBundles bundles) {
+  BundleLifecycle(
+      FrameworkOperations framework,
+      InstanceControl engine,
+      BackendBundles bundles,
+      ChangeJournal journal) {
+    this.journal = journal;
     this.bundles = bundles;
     this.framework = framework;
     this.engine = engine;
@@ -107,11 +114,18 @@ final class BundleLifecycle {
       if (FrameworkOperations.isStuck(bundle)) {
         rollbackProblem = "A rollback is impossible while the bundle's code is blocked.";
       } else if (!problem.isEmpty()) {
+        journal.step(Step.ROLL_BACK);
         LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
         suspended.classes =
             ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
         rollbackProblem =
             restart(bundle, suspended, () -> framework.update(bundle, oldJar), "The old bundle");
+        if (rollbackProblem.isEmpty()) {
+          journal.rolledBack();
+        }
+      }
+      if (rollbackProblem.isEmpty()) {
+        journal.step(Step.RESUME);
       }
       return suspended.result(problem, rollbackProblem);
     }
@@ -136,15 +150,20 @@ final class BundleLifecycle {
       throws InterruptedException {
     try {
       stop(bundle, suspended);
+      journal.step(Step.START);
       change.apply();
       framework.start(bundle);
     } catch (BundleException e) {
-      return subject + " failed to start: " + FrameworkOperations.reason(e);
+      return subject
+          + " failed to start: "
+          + FrameworkOperations.reason(e).replaceFirst("\\.?$", ".");
     }
+    journal.step(Step.WAIT);
     return describeProblems(bundle, awaitServing(bundle, suspended.instances));
   }
 
   private void stop(Bundle bundle, SuspendedBundle suspended) throws BundleException {
+    journal.step(Step.STOP);
     framework.stop(bundle);
     suspended.threads.addAll(ThreadLeakDetector.threadsRunning(suspended.classes));
   }
@@ -208,6 +227,7 @@ final class BundleLifecycle {
     }
 
     void drain() throws InterruptedException {
+      journal.step(Step.DRAIN);
       Deadline deadline = Deadline.after(DRAIN_TIMEOUT);
       for (String instance : instances) {
         int remaining = suspensions.get(instance).drain(deadline);
@@ -227,6 +247,7 @@ final class BundleLifecycle {
       int parked = suspensions.values().stream().mapToInt(Suspension::parked).sum();
       Duration pause =
           suspensions.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - startNanos);
+      journal.paused(pause, parked, aborted);
       return new Result(inFlight, aborted, parked, pause, problem, rollbackProblem, threads);
     }
 

@@ -6,10 +6,15 @@ import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.PluginActivity;
 import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.plugins.jar.JarSigners;
+import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.jar.TrustPolicy;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
@@ -17,9 +22,11 @@ import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -47,6 +54,8 @@ public final class PluginManager implements Plugins {
   private final BackendBundles bundles;
   private final JarStore jars;
   private final BundleInstaller installer;
+  private final ChangeJournal journal = new ChangeJournal();
+  private final InstalledSigners signers;
   private final ReentrantLock changeLock = new ReentrantLock();
   private final DeployWatcher watcher;
   private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-deploy", 1);
@@ -61,9 +70,11 @@ public final class PluginManager implements Plugins {
     installer =
         new BundleInstaller(
             framework,
-            new BundleLifecycle(framework, engine, bundles),
+            new BundleLifecycle(framework, engine, bundles, journal),
             new RequirementChecker(context),
-            jars);
+            jars,
+            journal);
+    signers = new InstalledSigners(jars.folders(), journal);
     try {
       jars.deleteStaleCopies();
     } catch (IOException e) {
@@ -124,7 +135,7 @@ public final class PluginManager implements Plugins {
 
     private String apply(String description, Action action, String consequence) {
       try {
-        PluginChange change = runExclusively(action);
+        PluginChange change = runExclusively("Deploy: " + description, action);
         if (change != null) {
           String versions = " '" + change.before() + "' to '" + change.after() + "' ";
           audit(description, Result.DONE, (change.bundle() + versions + change.note()).strip());
@@ -183,10 +194,17 @@ public final class PluginManager implements Plugins {
    * Runs an action under the lock, on a thread that a closing shell cannot interrupt. A
    * half-finished change would leave instances stopped.
    */
-  private PluginChange runExclusively(Action action) {
+  private PluginChange runExclusively(String title, Action action) {
     acquireLock();
     try {
-      return DetachedTask.run("stillpoint-bundles", () -> runTranslatingErrors(action));
+      journal.begin(title);
+      PluginChange change =
+          DetachedTask.run("stillpoint-bundles", () -> runTranslatingErrors(action));
+      journal.succeed(change);
+      return change;
+    } catch (RuntimeException e) {
+      journal.fail(e instanceof AdminException ? e.getMessage() : "See log/stillpoint.log.");
+      throw e;
     } finally {
       changeLock.unlock();
     }
@@ -208,18 +226,22 @@ public final class PluginManager implements Plugins {
 
   @Override
   public PluginChange install(Path jar) {
-    return runExclusively(() -> installer.install(jars.copyTrusted(jar)));
+    return runExclusively(
+        "Install " + jar.getFileName(), () -> installer.install(jars.copyTrusted(jar)));
   }
 
   @Override
   public PluginChange uninstall(String backend, boolean discard, boolean allowHome) {
-    return runExclusively(() -> installer.uninstall(find(backend).bundle(), discard, allowHome));
+    return runExclusively(
+        "Uninstall " + backend,
+        () -> installer.uninstall(find(backend).bundle(), discard, allowHome));
   }
 
   @Override
   public void stop(String backend) {
     PluginChange unused =
         runExclusively(
+            "Stop " + backend,
             () -> {
               installer.stop(find(backend).bundle());
               return null;
@@ -230,6 +252,7 @@ public final class PluginManager implements Plugins {
   public List<String> start(String backend) {
     PluginChange unused =
         runExclusively(
+            "Start " + backend,
             () -> {
               installer.start(find(backend).bundle());
               return null;
@@ -247,12 +270,70 @@ public final class PluginManager implements Plugins {
 
   @Override
   public PluginChange update(Path jar, boolean discard) {
-    return runExclusively(() -> installer.update(jars.copyTrusted(jar), discard, null));
+    return runExclusively(
+        "Update from " + jar.getFileName(),
+        () -> installer.update(jars.copyTrusted(jar), discard, null));
   }
 
   @Override
   public PluginChange updateInPlace(String backend, boolean discard) {
-    return runExclusively(() -> installer.updateInPlace(find(backend).bundle(), discard));
+    return runExclusively(
+        "Update " + backend, () -> installer.updateInPlace(find(backend).bundle(), discard));
+  }
+
+  @Override
+  public PluginSummary inspect(Path file) {
+    AtomicReference<PluginSummary> summary = new AtomicReference<>();
+    PluginChange unused =
+        runExclusively(
+            "Check " + file.getFileName(),
+            () -> {
+              summary.set(inspectCopy(jars.copyTrusted(file)));
+              return null;
+            });
+    return summary.get();
+  }
+
+  private PluginSummary inspectCopy(PluginJar jar) throws RejectedJarException, IOException {
+    try {
+      installer.checkRequirements(jar);
+      return new PluginSummary(
+          jar.backend(),
+          jar.symbolicName(),
+          jar.version().toString(),
+          "",
+          Optional.of(JarSigners.of(jar.file())));
+    } finally {
+      jars.delete(jar.file());
+    }
+  }
+
+  @Override
+  public List<PluginSummary> installed() {
+    return bundles.all().stream()
+        .map(
+            each ->
+                new PluginSummary(
+                    each.backend(),
+                    each.bundle().getSymbolicName(),
+                    each.bundle().getVersion().toString(),
+                    each.state(),
+                    signers.of(each.bundle())))
+        .toList();
+  }
+
+  @Override
+  public List<PluginActivity> activity() {
+    return journal.list();
+  }
+
+  @Override
+  public String trust() {
+    try {
+      return TrustPolicy.read(jars.folders().etc()).mode();
+    } catch (RejectedJarException e) {
+      return "invalid";
+    }
   }
 
   private BackendBundle find(String backend) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.plugins.PluginSummary.Signer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -119,6 +121,10 @@ class TrustPolicyTest {
         rejection(signed).contains("certificate of SHA-256 " + certificate), rejection(signed));
     settings("trust=signed", "trust.certificates=" + certificate);
     check(signed);
+    assertEquals(List.of(certificate), JarSigners.of(signed).stream().map(Signer::sha256).toList());
+    for (String entry : List.of("com/example/Db.class", "com/example/New.class")) {
+      assertEquals(List.of(), JarSigners.of(tamper(signed, entry)));
+    }
     assertTrue(
         rejection(jar).contains("its entry com/example/Db.class is not signed"), rejection(jar));
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the deferred drops of all backend instances for display. */
+/** Collects the deferred drops of all backend instances for display, and has them retried. */
 final class DeferredDropReport {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredDropReport.class);
 
@@ -42,6 +42,17 @@ final class DeferredDropReport {
       }
     }
     return drops;
+  }
+
+  /** Wakes the drop poller of each available instance. */
+  void retry() {
+    for (InstanceState instance : backends.instances()) {
+      try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
+        lease.service().diagnostics().retryDrops();
+      } catch (ServiceException | StorageException e) {
+        LOG.debug("Cannot wake the drop poller of instance '{}'", instance.name(), e);
+      }
+    }
   }
 
   private static String tableName(StorageEngine storage, DeferredDrop drop, Deadline deadline) {

@@ -104,6 +104,7 @@ public final class PollerAdmin implements Poller {
 
   @Override
   public void wake() {
+    drops.retry();
     control.wake("operator");
   }
 }

@@ -385,6 +385,11 @@ public final class GuardedStorage implements StorageEngine {
       }
 
       @Override
+      public void retryDrops() {
+        storage.diagnostics().retryDrops();
+      }
+
+      @Override
       public List<DeferredDrop> deferredDrops() {
         return storage.diagnostics().deferredDrops();
       }

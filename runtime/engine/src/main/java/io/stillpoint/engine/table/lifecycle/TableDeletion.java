@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 final class TableDeletion {
   /** Time limit per instance when removing copies left by a swap. */
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final long MIN_POLL_MILLIS = 250;
+  private static final long MAX_POLL_MILLIS = 2_000;
+  private static final int POLLS_PER_WAIT = 20;
 
   private final BackendDirectory backends;
   private final NameRegistry registry;
@@ -115,6 +120,20 @@ final class TableDeletion {
     }
   }
 
+  /**
+   * Returns whether the backend is finishing the deletion by itself. Asking it to delete again
+   * would make it retry the drop at the engine's pace, and count each call as a deleted table.
+   */
+  private boolean isBeingDropped(TableIntent intent, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(intent.instance(), deadline)) {
+      return lease
+          .service()
+          .describe(intent.table(), deadline)
+          .filter(table -> table.state() == TableState.DELETING)
+          .isPresent();
+    }
+  }
+
   static boolean isDeletionOf(TableIntent intent, TableId table) {
     return intent.kind() == TableIntent.Kind.DELETE && intent.table().equals(table);
   }
@@ -155,7 +174,7 @@ final class TableDeletion {
     deletions.put(qualifiedName(definition), intent);
     boolean dropped;
     try {
-      dropped = deleteTable(intent, deadline);
+      dropped = !isBeingDropped(intent, deadline) && deleteTable(intent, deadline);
     } catch (StorageException | ServiceException e) {
       if (!validated) {
         // Revalidate on the next attempt: deletion protection may be enabled by then.
@@ -170,7 +189,9 @@ final class TableDeletion {
       return intent.due();
     }
     if (!dropped || !deleteLeftoverCopies(intent)) {
-      return now.plusMillis(250);
+      // Ask less often as the wait grows: another session can block a drop for hours.
+      long millis = Duration.between(intent.due(), now).toMillis() / POLLS_PER_WAIT;
+      return now.plusMillis(Math.max(MIN_POLL_MILLIS, Math.min(millis, MAX_POLL_MILLIS)));
     }
     registry.remove(definition.account(), definition.name(), definition.id(), defaultDeadline());
     intents.onStep(Step.REGISTRY);

@@ -18,7 +18,9 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +61,43 @@ class TableDeletionTest {
     engine.awaitStatus("Kept", "ACTIVE");
     engine.awaitSettled();
     return engine;
+  }
+
+  @Test
+  @Tag("DROP-9")
+  void waitsForBlockedDropWithoutDeletingAgain() {
+    AtomicInteger deletes = new AtomicInteger();
+    AtomicInteger polls = new AtomicInteger();
+    AtomicReference<Optional<StoredTable>> blocked = new AtomicReference<>(Optional.empty());
+    TestBackend blocking =
+        backend
+            .around(
+                "delete",
+                (arguments, real) -> {
+                  if (deletes.incrementAndGet() == 1) {
+                    StoredTable table = backend.storage().tables(TestEngine.deadline()).get(0);
+                    blocked.set(Optional.of(table.deleting(table.revision())));
+                    Object unused = real.get();
+                  }
+                  polls.incrementAndGet();
+                  return blocked.get();
+                })
+            .around(
+                "describe",
+                (arguments, real) ->
+                    blocked.get().isPresent() && polls.incrementAndGet() > 0
+                        ? blocked.get()
+                        : real.get());
+    try (TestEngine engine = TestEngine.on(blocking)) {
+      engine.create(CREATE);
+      engine.awaitStatus("Kept", "ACTIVE");
+      engine.awaitSettled();
+      engine.delete("Kept");
+      engine.clock.advanceUntil("the engine has waited", () -> polls.get() > 10);
+      assertEquals(1, deletes.get());
+      blocked.set(Optional.empty());
+      engine.clock.advanceUntil("the table is gone", () -> !engine.list("{}").contains("Kept"));
+    }
   }
 
   @Test

@@ -1,0 +1,152 @@
+package io.stillpoint.console.web;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.console.command.AuditLog;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.engine.admin.Quarantine;
+import io.stillpoint.engine.admin.QuarantineSummary;
+import io.stillpoint.plugins.PluginActivity;
+import io.stillpoint.plugins.PluginSummary;
+import io.stillpoint.plugins.Plugins;
+import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.support.audit.Actor;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Serves the Plugins page. Its actions run the shell's commands, and so share their safeguards and
+ * their audit. The server keeps one upload, which bounds the disk space. Thread-safe.
+ */
+final class PluginApi {
+  private final Shell shell;
+  private final AdminSettings settings;
+  private JarUpload upload;
+
+  record Status(
+      List<PluginSummary> installed,
+      List<PluginActivity> activity,
+      List<QuarantineSummary> quarantine,
+      List<RejectedFile> rejectedFiles,
+      String trust,
+      boolean mayUpload) {}
+
+  record Inspected(PluginSummary jar, String sha256) {}
+
+  PluginApi(Shell shell, AdminSettings settings) {
+    this.shell = shell;
+    this.settings = settings;
+  }
+
+  Status status() {
+    Plugins plugins = shell.service(Plugins.class);
+    return new Status(
+        plugins.installed(),
+        plugins.activity(),
+        shell.service(Quarantine.class).list(),
+        plugins.rejectedFiles(),
+        plugins.trust(),
+        mayUpload());
+  }
+
+  private boolean mayUpload() {
+    return settings
+        .pluginUpload()
+        .orElseGet(() -> shell.service(Plugins.class).trust().equals("signed"));
+  }
+
+  /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
+  Object run(Actor operator, String action, JsonNode body) {
+    String id = body.path("upload").asText();
+    return switch (action) {
+      case "upload" -> beginUpload(body.path("name").asText(), body.path("size").asLong());
+      case "inspect" -> withUpload(id, jar -> inspect(operator, jar));
+      case "install", "update" -> withUpload(id, jar -> apply(operator, action, jar, body));
+      case "start", "stop", "uninstall" -> command(operator, action, name(body), body);
+      case "lift" -> command(operator, "quarantine", "--lift=" + name(body), body);
+      default -> throw HttpException.notFound();
+    };
+  }
+
+  private synchronized Object beginUpload(String name, long size) {
+    requireUploads();
+    upload = new JarUpload(shell.context().getDataFile("upload").toPath(), name, size);
+    return Map.of("upload", upload.id());
+  }
+
+  /** Adds a part to an upload. The caller closes the stream. */
+  Object append(String id, InputStream part) {
+    return withUpload(
+        id,
+        jar -> {
+          jar.append(part);
+          return Map.of();
+        });
+  }
+
+  /** Uses the current upload, and deletes it after any failure. */
+  private synchronized Object withUpload(String id, Function<JarUpload, Object> action) {
+    requireUploads();
+    if (upload == null || !upload.id().equals(id)) {
+      throw new HttpException(
+          409, "This upload has ended, or another replaced it. Upload the jar again.");
+    }
+    try {
+      return action.apply(upload);
+    } catch (RuntimeException e) {
+      endUpload();
+      throw e;
+    }
+  }
+
+  private void endUpload() {
+    upload.delete();
+    upload = null;
+  }
+
+  private void requireUploads() {
+    if (!mayUpload()) {
+      throw new HttpException(
+          403, "Uploads are off. See pluginUpload in etc/" + AdminSettings.PID + ".cfg.");
+    }
+  }
+
+  private Inspected inspect(Actor operator, JarUpload jar) {
+    Path file = jar.file();
+    return AuditLog.run(
+        operator,
+        "upload",
+        file.getFileName() + " sha256=" + jar.sha256(),
+        () -> new Inspected(shell.service(Plugins.class).inspect(file), jar.sha256()));
+  }
+
+  private Object apply(Actor operator, String action, JarUpload jar, JsonNode body) {
+    if (!jar.isInspected()) {
+      throw new HttpException(400, "Inspect the upload first.");
+    }
+    Object result = command(operator, action, jar.file().toString(), body);
+    endUpload();
+    return result;
+  }
+
+  /** Returns a bundle or instance name that the shell cannot take for an option. */
+  private static String name(JsonNode body) {
+    String name = body.path("name").asText();
+    if (!name.matches("\\w[\\w.-]{0,255}")) {
+      throw new HttpException(400, "Specify a valid name.");
+    }
+    return name;
+  }
+
+  private Object command(Actor operator, String command, String argument, JsonNode body) {
+    Stream<String> flags =
+        Stream.of("discard", "yes")
+            .filter(flag -> body.path(flag).booleanValue())
+            .map("--"::concat);
+    String[] arguments = Stream.concat(Stream.of(argument), flags).toArray(String[]::new);
+    return Map.of("output", shell.executeAs(operator, "backend:" + command, arguments));
+  }
+}
