@@ -184,7 +184,10 @@ class ConfigurationIT {
     AdminClient admin = new AdminClient(server);
     String metrics = admin.get("metrics").body();
     assertTrue(metrics.contains("stillpoint_configuration_problems 8"), metrics);
-    assertTrue(metrics.contains("stillpoint_health_status{check=\"configuration\"} 1"), metrics);
+    // The metrics share recent results of the health checks with the server's own reports.
+    String warning = "stillpoint_health_status{check=\"configuration\"} 1";
+    Waits.until(
+        "the metrics show the warning", () -> admin.get("metrics").body().contains(warning));
     assertEquals(200, admin.get("health/ready").statusCode());
   }
 
