@@ -39,11 +39,6 @@
         <artifactId>stillpoint-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <dependency>
-        <groupId>io.stillpoint</groupId>
-        <artifactId>stillpoint-junit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
       <!-- Only history files and the HTTP workloads need these. Their versions could displace those of a driver. -->
       <dependency>
         <groupId>io.stillpoint</groupId>
