@@ -95,9 +95,22 @@ public final class Bytes implements Comparable<Bytes> {
   /** Returns the 32-byte SHA-256 digest. */
   public Bytes sha256() {
     try {
-      return wrap(MessageDigest.getInstance("SHA-256").digest(array));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      // Every write hashes its key, and a copy is cheaper than a search of the providers.
+      return wrap(((MessageDigest) Sha256.PROTOTYPE.clone()).digest(array));
+    } catch (CloneNotSupportedException e) {
+      return wrap(Sha256.create().digest(array));
+    }
+  }
+
+  private static final class Sha256 {
+    static final MessageDigest PROTOTYPE = create();
+
+    static MessageDigest create() {
+      try {
+        return MessageDigest.getInstance("SHA-256");
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("every Java platform has SHA-256", e);
+      }
     }
   }
 

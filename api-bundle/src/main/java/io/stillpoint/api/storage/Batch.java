@@ -30,7 +30,11 @@ public record Batch(WriteId writeId, List<TableRevision> tables, List<Change> ch
 
   /** Returns the total size of the keys and values, which {@code maxBatchBytes} limits. */
   public long bytes() {
-    return changes.stream().mapToLong(Change::bytes).sum();
+    long bytes = 0;
+    for (Change change : changes) {
+      bytes += change.bytes();
+    }
+    return bytes;
   }
 
   /**

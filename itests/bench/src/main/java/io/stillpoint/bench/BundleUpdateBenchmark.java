@@ -8,9 +8,6 @@ import io.stillpoint.bench.server.ServerKind;
 import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +33,8 @@ final class BundleUpdateBenchmark {
       wrk.run(WARM_UP);
       double maxMillis = 0;
       for (int i = 1; i <= UPDATES; i++) {
-        Path jar = writeModifiedBundle(folder.resolve("sqlite-" + i + ".jar"));
+        Path jar =
+            ServerKind.copyModifiedBundle("", "sqlite", folder.resolve("sqlite-" + i + ".jar"));
         FutureTask<Wrk.Result> load = new FutureTask<>(() -> wrk.run(RUN));
         Threads.start("wrk", load);
         // wrk does not signal its first request, so give it time to start.
@@ -52,16 +50,5 @@ final class BundleUpdateBenchmark {
       }
       report.evaluate(Goal.atMost("Slowest request during updates", "ms", 1000), maxMillis);
     }
-  }
-
-  /**
-   * Copies the SQLite bundle and adds a file, so that its content differs from the installed one.
-   */
-  private static Path writeModifiedBundle(Path jar) throws IOException {
-    Files.copy(ServerKind.bundle("2-storage/stillpoint-sqlite.jar"), jar);
-    try (FileSystem content = FileSystems.newFileSystem(jar)) {
-      Files.writeString(content.getPath("update.txt"), jar.getFileName().toString());
-    }
-    return jar;
   }
 }

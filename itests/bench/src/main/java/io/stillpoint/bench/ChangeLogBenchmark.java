@@ -163,7 +163,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return nanos;
   }
 
-  private void setStream(boolean enabled) throws Exception {
+  void setStream(boolean enabled) throws Exception {
     if (describe().contains("StreamEnabled") != enabled) {
       String unused =
           client.call(
@@ -256,7 +256,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return longest;
   }
 
-  private List<String> latestIterators() throws Exception {
+  List<String> latestIterators() throws Exception {
     String arn = values("LatestStreamArn", describe()).get(0);
     List<String> iterators = new ArrayList<>();
     for (String shard :

@@ -78,6 +78,14 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("stream", ChangeLogBenchmark::runOnSqlite);
     benchmarks.put("postgres-stream", ChangeLogBenchmark::runOnPostgres);
     benchmarks.put("cassandra-stream", ChangeLogBenchmark::runOnCassandra);
+    benchmarks.put(
+        "sequencer", report -> new SequencerBenchmark(report, workloadOptions.build).runOnSqlite());
+    benchmarks.put(
+        "postgres-sequencer",
+        report -> new SequencerBenchmark(report, workloadOptions.build).runOnPostgres());
+    benchmarks.put(
+        "mongodb-sequencer",
+        report -> new SequencerBenchmark(report, workloadOptions.build).runOnMongo());
     benchmarks.put("swap", SwapBenchmark::run);
     benchmarks.put("update", BundleUpdateBenchmark::run);
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.bench;
 
 import io.stillpoint.bench.load.BenchTable;
+import io.stillpoint.bench.measure.Goal;
 import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.bench.server.SyncCounter;
 import io.stillpoint.bench.workload.Backend;
@@ -16,6 +17,7 @@ import io.stillpoint.bench.workload.WorkloadOptions;
 import io.stillpoint.bench.workload.WorkloadRunner;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.EnumSet;
 import java.util.Optional;
 
 /** Measures common requests on every backend and on dynoxide, one server at a time. */
@@ -47,6 +49,36 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
 
   private void measure(Backend backend, Deployment deployment, Results results) throws Exception {
     ServerProcess server = deployment.start();
+    boolean measuresCold =
+        backend != Backend.DYNOXIDE
+            && options.workloads.contains(Workload.PUT)
+            && options.connections.contains(Scenario.STANDARD_CONNECTIONS);
+    double afterStart = 0;
+    if (measuresCold) {
+      server = deployment.restart();
+      afterStart = new WorkloadRunner(server, options).coldPutRate();
+    }
+    double warm = measureWarm(backend, deployment, server, results);
+    if (measuresCold) {
+      report.line("puts in the first ten seconds after a start: %,.0f/s", afterStart);
+      report.evaluate(
+          Goal.atLeast("First ten seconds after a start on " + backend, "warm", 0.5),
+          afterStart / warm);
+      if (EnumSet.range(Backend.SQLITE, Backend.CASSANDRA).contains(backend)) {
+        deployment.updateBundle(server);
+        double afterUpdate = new WorkloadRunner(server, options).coldPutRate();
+        report.line(
+            "puts in the first ten seconds after a bundle update: %,.0f/s, %.2fx warm",
+            afterUpdate, afterUpdate / warm);
+      }
+    }
+  }
+
+  /** Measures the workloads, and returns the rate of puts on the standard number of connections. */
+  private double measureWarm(
+      Backend backend, Deployment deployment, ServerProcess server, Results results)
+      throws Exception {
+    double puts = 0;
     if (backend == Backend.SQLITE || backend == Backend.DYNOXIDE) {
       report.line(
           "%s",
@@ -67,10 +99,14 @@ record WorkloadBenchmark(WorkloadOptions options, Report report) {
         Figures measured = runner.measure(workload, connections);
         report.line("  %-27s %s", workload.title(), measured);
         results.put(scenario, workload, measured);
+        if (workload == Workload.PUT && connections == Scenario.STANDARD_CONNECTIONS) {
+          puts = measured.rate();
+        }
         if (options.results != null) {
           results.write(options.results);
         }
       }
     }
+    return puts;
   }
 }

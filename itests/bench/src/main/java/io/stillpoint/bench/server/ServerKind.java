@@ -1,5 +1,9 @@
 package io.stillpoint.bench.server;
 
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -42,6 +46,25 @@ public enum ServerKind {
   /** Resolves a path against the bundle directory of the built distribution. */
   public static Path bundle(String path) {
     return ROOT.resolve("runtime/launcher/target/stillpoint/bundles").resolve(path);
+  }
+
+  /**
+   * Copies a shipped backend bundle and adds a file, so that its content differs from the installed
+   * one.
+   *
+   * @param build a built source tree or an unpacked archive; empty for this project
+   */
+  public static Path copyModifiedBundle(String build, String backend, Path jar) throws IOException {
+    Path root = ROOT.resolve(build);
+    Path distribution =
+        Files.isDirectory(root.resolve("bundles"))
+            ? root
+            : root.resolve("runtime/launcher/target/stillpoint");
+    Files.copy(distribution.resolve("bundles/2-storage/stillpoint-" + backend + ".jar"), jar);
+    try (FileSystem content = FileSystems.newFileSystem(jar)) {
+      Files.writeString(content.getPath("update.txt"), jar.getFileName().toString());
+    }
+    return jar;
   }
 
   static String launcherScript(Path build) {

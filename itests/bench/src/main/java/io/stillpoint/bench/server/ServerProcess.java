@@ -98,6 +98,15 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
+  /** Completes a build's class cache, if it can have one, so that a server need not create it. */
+  public static void cacheClasses(String build) throws IOException, InterruptedException {
+    new ProcessBuilder(ServerKind.launcherScript(ServerKind.ROOT.resolve(build)), "cache-classes")
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start()
+        .waitFor();
+  }
+
   private void awaitFirstResponse() throws IOException, InterruptedException {
     while (!client.isServing()) {
       if (!process.isAlive() || sinceStart().compareTo(START_TIMEOUT) > 0) {

@@ -16,6 +16,7 @@ import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.support.lifecycle.BackendInstance;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,6 +35,8 @@ public final class Deployment implements Closeable {
   private final WorkloadOptions options;
   private final Deque<Closeable> resources = new ArrayDeque<>();
 
+  private Scratch folder;
+
   /** Null for other backends. */
   private PostgresServer postgres;
 
@@ -44,7 +47,7 @@ public final class Deployment implements Closeable {
 
   /** Starts and loads the server, which this object owns. */
   public ServerProcess start() throws Exception {
-    Scratch folder = Scratch.create("workloads");
+    folder = Scratch.create("workloads");
     resources.push(folder::close);
     Callable<BackendInstance> database = startDatabase(folder);
     ServerProcess server = startServer(folder);
@@ -71,6 +74,21 @@ public final class Deployment implements Closeable {
     }
     settle();
     return server;
+  }
+
+  /** Replaces the server with a new process, whose code is not compiled yet. */
+  public ServerProcess restart() throws IOException, InterruptedException {
+    resources.pop().close();
+    ServerProcess.cacheClasses(options.build);
+    return startServer(folder);
+  }
+
+  /** Updates the bundle of a shipped backend, which discards its compiled code. */
+  public void updateBundle(ServerProcess server) throws IOException, InterruptedException {
+    Path jar =
+        ServerKind.copyModifiedBundle(
+            options.build, backend.toString(), folder.resolve("update.jar"));
+    server.shell().run("backend:update", jar.toString());
   }
 
   /** Lets the database do the maintenance that earlier writes have made due. */

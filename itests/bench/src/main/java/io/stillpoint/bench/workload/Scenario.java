@@ -11,7 +11,7 @@ import java.util.Locale;
  */
 public record Scenario(Backend backend, String build, int delayMillis, int items, int connections) {
   static final int STANDARD_ITEMS = 10_000;
-  static final int STANDARD_CONNECTIONS = 32;
+  public static final int STANDARD_CONNECTIONS = 32;
 
   /** Returns the conditions that the rate targets and the chart refer to. */
   static Scenario standard(Backend backend) {

@@ -80,7 +80,7 @@ public final class WorkloadOptions {
       names = "--build",
       paramLabel = "FOLDER",
       description = "Measure another built source tree or unpacked archive.")
-  String build = "";
+  public String build = "";
 
   @Option(
       names = "--results",

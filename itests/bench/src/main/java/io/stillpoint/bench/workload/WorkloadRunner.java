@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
   private static final long POLL_MILLIS = 100;
+  private static final Duration COLD_RUN = Duration.ofSeconds(10);
 
   /**
    * Alternates between the workloads every second, so that the JIT compiler sees all of them early
@@ -21,6 +22,11 @@ public record WorkloadRunner(ServerProcess server, WorkloadOptions options) {
       wrk(options.workloads.get(second % options.workloads.size()))
           .run(Duration.ofSeconds(1), Scenario.STANDARD_CONNECTIONS, Wrk.newRunId());
     }
+  }
+
+  /** Returns the rate of puts during the next ten seconds. */
+  public double coldPutRate() throws IOException, InterruptedException {
+    return wrk(Workload.PUT).run(COLD_RUN).perSecond();
   }
 
   /**

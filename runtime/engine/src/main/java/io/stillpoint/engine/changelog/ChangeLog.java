@@ -98,9 +98,13 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
 
   /** Reads a page of any space of the table. */
   public Page range(int space, KeyRange range, int limit, Fetch fetch) {
+    return range(space, range, limit, BYTES_PER_READ, fetch);
+  }
+
+  private Page range(int space, KeyRange range, int limit, long maxBytes, Fetch fetch) {
     return Stages.await(
         storage.range(
-            new RangeRequest(table.at(), space, range, limit, BYTES_PER_READ, fetch, true),
+            new RangeRequest(table.at(), space, range, limit, maxBytes, fetch, true),
             deadlines.get()));
   }
 
@@ -135,10 +139,15 @@ public record ChangeLog(TableHandle table, StorageEngine storage, Supplier<Deadl
   }
 
   Page outbox(SortRange sorts, boolean backwards, int limit, Fetch fetch) {
+    return outbox(sorts, backwards, limit, BYTES_PER_READ, fetch);
+  }
+
+  Page outbox(SortRange sorts, boolean backwards, int limit, long maxBytes, Fetch fetch) {
     return range(
         Spaces.PENDING,
         new KeyRange.OfPartition(OutboxKey.PARTITION, sorts, backwards),
         limit,
+        maxBytes,
         fetch);
   }
 

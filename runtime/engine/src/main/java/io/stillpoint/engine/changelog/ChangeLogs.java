@@ -35,6 +35,11 @@ public final class ChangeLogs implements AutoCloseable {
    */
   private static final Backoff PAUSE = new Backoff(INTERVAL, Duration.ofSeconds(4));
 
+  /** The pause while the log grows quickly. It keeps the commits, which writers wait for, small. */
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(50);
+
+  private static final int BUSY_CHUNKS = 3;
+
   private static final Duration TRIM_INTERVAL = Duration.ofMinutes(1);
   private static final Duration MAX_LAG = Duration.ofMinutes(1);
 
@@ -156,11 +161,13 @@ public final class ChangeLogs implements AutoCloseable {
       boolean empty = log.isAtFloor(head) && sequencer.oldestPending(log, head).isEmpty();
       // Stream readers and other servers also empty the outbox.
       idlePasses = empty && head.next() == lastChunk ? idlePasses + 1 : 0;
+      boolean busy = !empty && head.next() - lastChunk >= BUSY_CHUNKS;
       lastChunk = head.next();
       boolean caughtUp = empty || sequencer.catchUp(log, Deadline.after(INTERVAL));
       sequencedUntil = caughtUp ? start : sequencer.oldestPending(log, head).orElse(start);
       boolean more = nextUpkeep.hasPassed() && fenceOrTrim(log, head);
-      return caughtUp && !more ? PAUSE.delay(idlePasses) : Duration.ZERO;
+      Duration pause = busy ? BUSY_PAUSE : PAUSE.delay(idlePasses);
+      return caughtUp && !more ? pause : Duration.ZERO;
     }
 
     /** Returns whether the next run should follow at once. */

@@ -16,6 +16,9 @@ public record Chunk(long number, Bytes value) {
   /** The number of log positions reserved for each chunk. */
   static final int POSITIONS = 1_000;
 
+  /** Less than {@link #POSITIONS}, so that the position after the last record is in the chunk. */
+  static final int MAX_RECORDS = 500;
+
   /** A chunk ends with the record that reaches this size. */
   static final int TARGET_BYTES = 128 << 10;
 

@@ -31,10 +31,14 @@ final class SequencerPass {
   /** The records of the largest transaction. */
   private static final int MIN_RECORDS = 100;
 
-  static final int MAX_RECORDS = 500;
+  /** Well above the writes that busy clients can commit during one pass. */
+  static final int MAX_RECORDS = 4_000;
 
-  /** A record may need a deletion, a chunk and a dirty key. The fourth leaves room for the head. */
-  private static final int CHANGES_PER_RECORD = 4;
+  /** The bytes of records that a pass reads. It holds them in memory about three times. */
+  private static final long MAX_BYTES = Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 64);
+
+  /** Exceeds the changes for the head and for the chunks of MAX_BYTES, each with a dirty key. */
+  private static final int CHANGES_FOR_CHUNKS = 200;
 
   private final ChangeLog log;
   private final LogHead head;
@@ -67,7 +71,7 @@ final class SequencerPass {
     int limit =
         Math.max(
             MIN_RECORDS,
-            Math.min(MAX_RECORDS, log.storage().limits().maxBatchEntries() / CHANGES_PER_RECORD));
+            Math.min(MAX_RECORDS, log.storage().limits().maxBatchEntries() - CHANGES_FOR_CHUNKS));
     Page scan = log.outbox(log.unsequenced(head), false, Math.min(limit, maxRecords), Fetch.KEYS);
     int firstBatchSize = scan.more() ? OutboxKey.of(scan.entries().get(0)).count() : 0;
     if (firstBatchSize > maxRecords) {
@@ -114,9 +118,10 @@ final class SequencerPass {
     List<Entry> entries = new ArrayList<>();
     int firstBatchSize = Math.min(keys.size(), OutboxKey.of(keys.get(0)).count());
     SortRange range = log.unsequenced(head);
+    long maxBytes = Math.min(MAX_BYTES, log.storage().limits().maxBatchBytes() / 4);
     Page page;
     do {
-      page = log.outbox(range, false, keys.size() - entries.size(), Fetch.VALUES);
+      page = log.outbox(range, false, keys.size() - entries.size(), maxBytes, Fetch.VALUES);
       for (Entry entry : page.entries()) {
         if (!entry.key().equals(keys.get(entries.size()).key())) {
           return entries;
@@ -174,7 +179,7 @@ final class SequencerPass {
               Expectation.writtenBy(change.batch())));
     }
     chunkBytes += change.length();
-    if (chunkBytes >= Chunk.TARGET_BYTES) {
+    if (chunkBytes >= Chunk.TARGET_BYTES || chunk.size() == Chunk.MAX_RECORDS) {
       endChunk();
     }
   }

@@ -29,6 +29,8 @@ import io.stillpoint.engine.changelog.Sequencer;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
+import io.stillpoint.format.entry.ChangeRecord;
+import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -42,6 +44,7 @@ import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Threads;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -300,10 +303,38 @@ class ChangeLogTest {
             batch.changes().size() > 4
                 ? new CommitOutcome.Unknown("timed out")
                 : Commits.commit(real, batch, deadline);
-    for (int attempt = 0; attempt < 4; attempt++) {
+    for (int attempt = 0; attempt < 6; attempt++) {
       assertThrows(TransientException.class, () -> sequencer.catchUp(log, deadline()));
     }
     assertEquals(22, events().size());
+  }
+
+  @Test
+  void givesDistinctPositionsToLargeBacklogOfSmallRecordsInOnePass() {
+    putHundreds(1);
+    Entry template = entries(Spaces.PENDING).get(0);
+    ChangeRecord model = ChangeRecord.read(ByteBuffer.wrap(template.value().array()));
+    List<Entry> backlog = new ArrayList<>();
+    for (int i = 1; i <= 2_000; i++) {
+      WriteId id = WriteTimes.freshId(OutboxKey.of(template).time() + i);
+      ChangeRecord small =
+          new ChangeRecord(
+              model.event(),
+              id,
+              model.streamId(),
+              0,
+              model.digest(),
+              0,
+              1,
+              model.keys(),
+              Bytes.EMPTY,
+              Bytes.EMPTY);
+      backlog.add(new Entry(new OutboxKey(id, 0, 1).encode(), id, small.encode()));
+    }
+    load(Spaces.PENDING, backlog);
+    sequencer.heartbeat(log);
+    assertEquals(List.of(), entries(Spaces.PENDING));
+    assertEquals(2_100, records().stream().map(LogRecord::position).distinct().count());
   }
 
   @Test
