@@ -113,6 +113,7 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <pax.exam.version>4.14.0</pax.exam.version>
     <junit.version>5.13.4</junit.version>
+    <rocksdb.version>9.8.4</rocksdb.version>
     <archunit.version>1.4.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <jacoco.version>0.8.16</jacoco.version>

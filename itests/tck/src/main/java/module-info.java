@@ -8,6 +8,7 @@ open module io.stillpoint.tck {
   requires java.management;
   requires org.apache.felix.configadmin;
   requires org.apache.felix.framework;
+  requires org.junit.jupiter.params;
   requires org.osgi.service.component;
   requires software.amazon.awssdk.auth;
   requires software.amazon.awssdk.awscore;
@@ -23,6 +24,7 @@ open module io.stillpoint.tck {
   exports io.stillpoint.tck.bundle;
   exports io.stillpoint.tck.compatibility;
   exports io.stillpoint.tck.coordination;
+  exports io.stillpoint.tck.durability;
   exports io.stillpoint.tck.harness;
   exports io.stillpoint.tck.history;
   exports io.stillpoint.tck.history.check;

@@ -32,6 +32,10 @@ import org.osgi.annotation.versioning.ConsumerType;
  * StorageException}, optionally wrapped in a {@code CompletionException}. Dependent actions must
  * not block either. {@code BlockingCalls} in backend-support adapts a blocking driver.
  *
+ * <p>On a durable instance, every change is durable when its call returns or its stage completes:
+ * it survives a kill and a power loss. That holds for catalog changes and loads as it does for
+ * commits.
+ *
  * <p>Any method may fail with {@code TransientException}, including while the instance is
  * connecting, or with {@code InternalException}. Other errors are listed per method.
  */
@@ -178,6 +182,17 @@ public interface StorageEngine {
     }
     load(table, Spaces.ITEMS, items.stream().map(LoadedItem::item).toList(), deadline);
     derived.forEach((space, entries) -> load(table, space, entries, deadline));
+  }
+
+  /**
+   * Forces every acknowledged change, including loads, to stable storage, for example by flushing
+   * memory tables. This is a second safeguard, for the moment when a swap gives up the other copy
+   * of a table. Without it, the operator must force {@code swap:finish}. Since 1.1.
+   *
+   * @return true if all of these changes are durable; false if the backend cannot confirm that
+   */
+  default boolean flush(Deadline deadline) {
+    return false;
   }
 
   /**

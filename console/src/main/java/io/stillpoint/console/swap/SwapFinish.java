@@ -4,6 +4,7 @@ import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Completes swaps by deleting their old copies. */
 @Command(
@@ -11,8 +12,14 @@ import picocli.CommandLine.Command;
     header = "Ends a swap after cutover and deletes the old copy.",
     description = "The table stays where it is. After this, swap:back is no longer possible.")
 public final class SwapFinish extends SwapControlCommand {
+  @Option(
+      names = "--force",
+      description =
+          "Delete the old copy even if the backend cannot confirm that the new one is durable.")
+  boolean force;
+
   @Override
   List<SwapSummary> apply(Swaps swaps, String accountId, List<String> tableNames) {
-    return swaps.finish(accountId, tableNames);
+    return swaps.finish(accountId, tableNames, force);
   }
 }

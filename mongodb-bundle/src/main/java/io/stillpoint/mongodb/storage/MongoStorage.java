@@ -263,6 +263,12 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
         });
   }
 
+  /** Loads are committed as durably as batches, so nothing is left to flush. */
+  @Override
+  public boolean flush(Deadline deadline) {
+    return true;
+  }
+
   @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     return run(deadline, call -> sizes.measure(table, space, deadline));

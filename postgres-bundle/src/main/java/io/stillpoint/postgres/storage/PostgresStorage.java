@@ -240,6 +240,12 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     new BulkLoader(data()).load(table, space, entries, deadline);
   }
 
+  /** Loads are committed as durably as batches, so nothing is left to flush. */
+  @Override
+  public boolean flush(Deadline deadline) {
+    return true;
+  }
+
   @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     return new RangeReader(new EntryReader(data())).measure(table, space, deadline);

@@ -262,6 +262,12 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return TableOperations.Result.of(true);
   }
 
+  /** Loads are committed as durably as batches, so nothing is left to flush. */
+  @Override
+  public boolean flush(Deadline deadline) {
+    return true;
+  }
+
   @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     return database.read(c -> ranges.measure(c, table, space), deadline);

@@ -3,6 +3,7 @@ package io.stillpoint.tck.coordination;
 import static io.stillpoint.tck.harness.ContractAssertions.require;
 
 import io.stillpoint.api.coordination.JobQueue.Claim;
+import io.stillpoint.tck.harness.Race;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;

@@ -12,6 +12,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

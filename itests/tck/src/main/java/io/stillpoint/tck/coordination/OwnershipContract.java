@@ -9,6 +9,7 @@ import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.coordination.Publications.PublishResult;
+import io.stillpoint.tck.harness.Race;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,6 +14,7 @@ import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

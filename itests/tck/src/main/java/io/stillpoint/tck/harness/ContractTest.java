@@ -107,14 +107,20 @@ public abstract class ContractTest {
   /** Closes the instance, runs an action on the database and reopens the instance. */
   protected final void whileClosed(Maintenance maintenance) throws IOException {
     instance.close();
-    maintenance.run();
+    try {
+      maintenance.run();
+    } catch (IOException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IOException(e);
+    }
     instance = backend.open();
   }
 
   /** An action that runs while no instance is open. */
   @FunctionalInterface
   protected interface Maintenance {
-    void run() throws IOException;
+    void run() throws Exception;
   }
 
   protected final BackendUnderTest backendUnderTest() {
@@ -136,6 +142,43 @@ public abstract class ContractTest {
   /** Returns the features that this test could not observe. */
   public final List<String> unobserved() {
     return List.copyOf(unobserved);
+  }
+
+  /**
+   * Repeats a race until a miss is improbable: 300 rounds miss a defect that shows in one of 20
+   * less than once in a million runs. A fast backend has narrower gaps, so it goes on for two
+   * seconds. A slow one stops after a minute, which the report notes.
+   */
+  protected final void repeat(int usual, Round round) throws Exception {
+    int rounds = rounds(usual);
+    Deadline end = Deadline.after(Duration.ofSeconds(Contracts.isSample() ? 0 : 2));
+    Deadline limit = Deadline.after(Duration.ofMinutes(1));
+    for (int i = 0; i < rounds || (!end.hasPassed() && i < 20 * rounds); i++) {
+      if (limit.hasPassed()) {
+        noteUnobserved(
+            "more than " + i + " of " + rounds + " rounds of a race, which took a minute");
+        return;
+      }
+      round.run(i);
+    }
+  }
+
+  /** Returns the number of rounds for this backend and run. */
+  protected final int rounds(int usual) {
+    return Math.max(2, backend.repetitions(usual) / (Contracts.isSample() ? 25 : 1));
+  }
+
+  /** One round of a race, numbered from 0. */
+  @FunctionalInterface
+  protected interface Round {
+    void run(int number) throws Exception;
+  }
+
+  /** Returns the seed of a randomized test, and prints it. */
+  protected static long seed() {
+    long seed = Long.getLong("stillpoint.seed", System.nanoTime());
+    System.out.println("Repeat with -Dstillpoint.seed=" + seed);
+    return seed;
   }
 
   protected static Deadline defaultDeadline() {

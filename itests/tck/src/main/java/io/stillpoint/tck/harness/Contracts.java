@@ -9,6 +9,9 @@ import java.util.Properties;
  * The names, rules and likely causes of failure of the contracts, from {@code rules.properties}.
  */
 public final class Contracts {
+  /** The tag of tests that a sample omits. */
+  public static final String FULL = "full";
+
   private static final Properties TEXTS = new Properties();
 
   static {

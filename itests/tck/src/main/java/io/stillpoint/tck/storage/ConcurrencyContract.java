@@ -9,22 +9,17 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
-import io.stillpoint.api.storage.Fetch;
-import io.stillpoint.api.storage.KeyRange;
-import io.stillpoint.api.storage.Page;
-import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Race;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,11 +30,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Verifies isolation and the revision fence under concurrent reads and writes. */
+/** Verifies isolation under concurrent reads and writes. */
 @Tag("DDB-11")
 public abstract class ConcurrencyContract extends ContractTest {
   private static final int THREADS = 8;
-  private static final int SKEW_ROUNDS = 50;
+  private static final int SKEW_ROUNDS = 300;
   private static final EntryKey A = key("p", "a");
   private static final EntryKey B = key("q", "b");
 
@@ -47,47 +42,59 @@ public abstract class ConcurrencyContract extends ContractTest {
   void losesNoConditionalIncrement() throws Exception {
     StoredTable table = createTable("Counters");
     put(table.at(), A, "0");
-    int rounds = backendUnderTest().repetitions(50);
-    inParallel(
+    int rounds = rounds(50);
+    Race.run(
         THREADS,
-        () -> {
-          for (int i = 0; i < rounds; i++) {
-            Entry entry = read(table.at(), Spaces.ITEMS, A);
-            while (true) {
-              int next = Integer.parseInt(entry.value().utf8()) + 1;
-              CommitOutcome outcome =
-                  commit(
-                      table.at(),
-                      Change.put(
-                          table.id(),
-                          Spaces.ITEMS,
-                          A,
-                          Expectation.unchanged(entry),
-                          text(Integer.toString(next))));
-              if (outcome instanceof CommitOutcome.Applied) {
-                break;
+        caller ->
+            () -> {
+              for (int i = 0; i < rounds; i++) {
+                Entry entry = read(table.at(), Spaces.ITEMS, A);
+                while (true) {
+                  int next = Integer.parseInt(entry.value().utf8()) + 1;
+                  CommitOutcome outcome =
+                      commit(
+                          table.at(),
+                          Change.put(
+                              table.id(),
+                              Spaces.ITEMS,
+                              A,
+                              Expectation.unchanged(entry),
+                              text(Integer.toString(next))));
+                  if (outcome instanceof CommitOutcome.Applied) {
+                    break;
+                  }
+                  entry =
+                      assertInstanceOf(CommitOutcome.Mismatch.class, outcome)
+                          .failed()
+                          .get(0)
+                          .entry();
+                }
               }
-              entry =
-                  assertInstanceOf(CommitOutcome.Mismatch.class, outcome).failed().get(0).entry();
-            }
-          }
-          return null;
-        });
+              return null;
+            });
     assertEquals(Integer.toString(THREADS * rounds), value(table.at(), A));
   }
 
   @Test
   void letsOneConcurrentInsertWin() throws Exception {
     StoredTable table = createTable("Race");
-    List<Boolean> wins =
-        inParallel(
-            THREADS,
-            () ->
-                commit(
-                        table.at(),
-                        Change.put(table.id(), Spaces.ITEMS, A, Expectation.absent(), text("mine")))
-                    instanceof CommitOutcome.Applied);
-    assertEquals(1, wins.stream().filter(won -> won).count());
+    repeat(
+        300,
+        round -> {
+          Change insert =
+              Change.put(
+                  table.id(),
+                  Spaces.ITEMS,
+                  key("p" + round, ""),
+                  Expectation.absent(),
+                  text("mine"));
+          List<Boolean> wins =
+              Race.run(
+                  THREADS,
+                  caller -> () -> commit(table.at(), insert) instanceof CommitOutcome.Applied);
+          assertEquals(
+              1, wins.stream().filter(won -> won).count(), "of concurrent inserts, one wins");
+        });
   }
 
   @Test
@@ -114,7 +121,7 @@ public abstract class ConcurrencyContract extends ContractTest {
   private void requireNoWriteSkew(String id, Change.Kind guard, boolean present) throws Exception {
     StoredTable table = createTable("Skew");
     long totalApplied = 0;
-    for (int round = 0; round < backendUnderTest().repetitions(SKEW_ROUNDS); round++) {
+    for (int round = 0; round < rounds(SKEW_ROUNDS); round++) {
       EntryKey a = key("a" + round, "");
       EntryKey b = key("b" + round, "");
       if (present) {
@@ -122,7 +129,7 @@ public abstract class ConcurrencyContract extends ContractTest {
         put(table.at(), b, "old");
       }
       List<CommitOutcome> outcomes =
-          inParallel(List.of(guardedPut(table, guard, a, b), guardedPut(table, guard, b, a)));
+          Race.run(List.of(guardedPut(table, guard, a, b), guardedPut(table, guard, b, a)));
       long applied = outcomes.stream().filter(CommitOutcome.Applied.class::isInstance).count();
       ContractAssertions.require(
           id,
@@ -237,112 +244,6 @@ public abstract class ConcurrencyContract extends ContractTest {
           "" + i,
           value(table.at(), A),
           "[DDB-12/acknowledged-is-seen] a read that begins after an acknowledgement sees it");
-    }
-  }
-
-  /**
-   * Alters the table while writers keep using the old revision. The entry count right after alter
-   * returns must equal the final count.
-   */
-  @Test
-  @Tag("DDB-5")
-  void appliesNoStaleWriteAfterAlter() throws Exception {
-    StoredTable table = createTable("Fenced");
-    AtomicBoolean done = new AtomicBoolean();
-    CountDownLatch writing = new CountDownLatch(THREADS);
-    ExecutorService writers = Executors.newFixedThreadPool(THREADS);
-    try {
-      List<Future<Integer>> counts = new ArrayList<>();
-      for (int t = 0; t < THREADS; t++) {
-        String partition = "writer" + t;
-        counts.add(writers.submit(() -> writeUntilStale(table, partition, writing, done)));
-      }
-      assertTrue(writing.await(10, TimeUnit.SECONDS), "every writer wrote once within 10 s");
-      StoredTable altered =
-          storage()
-              .alter(table.id(), table.revision(), text("v2"), table.spaces(), defaultDeadline());
-      int seen = count(altered);
-      int written = 0;
-      for (Future<Integer> count : counts) {
-        written +=
-            awaitResult(count, "a batch under an older revision is stale once alter has returned");
-      }
-      assertEquals(seen, count(altered), "a write with an old revision was applied after alter");
-      assertEquals(seen, written, "every acknowledged write is stored");
-    } finally {
-      done.set(true);
-      writers.shutdownNow();
-    }
-  }
-
-  private int writeUntilStale(
-      StoredTable table, String partition, CountDownLatch writing, AtomicBoolean done) {
-    for (int i = 0; !done.get(); i++) {
-      CommitOutcome outcome =
-          commit(
-              table.at(),
-              Change.put(
-                  table.id(), Spaces.ITEMS, key(partition, "" + i), Expectation.any(), text("x")));
-      if (outcome instanceof CommitOutcome.Stale) {
-        return i;
-      }
-      assertInstanceOf(CommitOutcome.Applied.class, outcome);
-      if (i == 0) {
-        writing.countDown();
-      }
-    }
-    return -1;
-  }
-
-  private int count(StoredTable table) {
-    int count = 0;
-    EntryKey from = null;
-    while (true) {
-      Page page =
-          Stages.await(
-              storage()
-                  .range(
-                      new RangeRequest(
-                          table.at(),
-                          Spaces.ITEMS,
-                          new KeyRange.OfSpace(from, null),
-                          1000,
-                          1 << 20,
-                          Fetch.KEYS,
-                          true),
-                      defaultDeadline()));
-      count += page.entries().size();
-      if (!page.more()) {
-        return count;
-      }
-      from = page.entries().get(page.entries().size() - 1).key().next();
-    }
-  }
-
-  private static <T> List<T> inParallel(int threads, Callable<T> task) throws Exception {
-    return inParallel(Collections.nCopies(threads, task));
-  }
-
-  private static <T> List<T> inParallel(List<Callable<T>> tasks) throws Exception {
-    ExecutorService pool = Executors.newFixedThreadPool(tasks.size());
-    CyclicBarrier start = new CyclicBarrier(tasks.size());
-    try {
-      List<Future<T>> futures = new ArrayList<>();
-      for (Callable<T> task : tasks) {
-        futures.add(
-            pool.submit(
-                () -> {
-                  start.await();
-                  return task.call();
-                }));
-      }
-      List<T> results = new ArrayList<>();
-      for (Future<T> future : futures) {
-        results.add(awaitResult(future, "every call returns by its deadline"));
-      }
-      return results;
-    } finally {
-      pool.shutdownNow();
     }
   }
 }

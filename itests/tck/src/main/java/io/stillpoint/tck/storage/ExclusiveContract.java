@@ -76,20 +76,16 @@ public abstract class ExclusiveContract extends ContractTest {
   void releasesDatabaseOnClose() throws Exception {
     whileClosed(
         () -> {
-          try {
-            ContractAssertions.requireEqual(
-                "DDB-12/successor",
-                "another class loader can open a closed database",
-                "",
-                Isolated.inClassLoader(attempt()));
-            ContractAssertions.requireEqual(
-                "DDB-12/successor",
-                "another process can open a closed database",
-                "",
-                Isolated.inProcess(Map.of(), attempt()));
-          } catch (Exception e) {
-            throw new AssertionError("cannot start a second instance", e);
-          }
+          ContractAssertions.requireEqual(
+              "DDB-12/successor",
+              "another class loader can open a closed database",
+              "",
+              Isolated.inClassLoader(attempt()));
+          ContractAssertions.requireEqual(
+              "DDB-12/successor",
+              "another process can open a closed database",
+              "",
+              Isolated.inProcess(Map.of(), attempt()));
         });
   }
 }

@@ -8,9 +8,13 @@ import io.stillpoint.tck.coordination.OwnershipContract;
 import io.stillpoint.tck.coordination.PublicationsContract;
 import io.stillpoint.tck.coordination.RecoveryContract;
 import io.stillpoint.tck.coordination.TransferContract;
+import io.stillpoint.tck.durability.CrashContract;
+import io.stillpoint.tck.durability.DiskErrorContract;
+import io.stillpoint.tck.durability.DurabilityContract;
 import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.snapshot.DescriptionContract;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
+import io.stillpoint.tck.snapshot.InstantContract;
 import io.stillpoint.tck.snapshot.InterruptionContract;
 import io.stillpoint.tck.snapshot.IsolationContract;
 import io.stillpoint.tck.snapshot.KeyOrderContract;
@@ -18,13 +22,18 @@ import io.stillpoint.tck.snapshot.OpenErrorsContract;
 import io.stillpoint.tck.snapshot.PausedOpenContract;
 import io.stillpoint.tck.snapshot.ReleaseContract;
 import io.stillpoint.tck.snapshot.UnsupportedSnapshotsContract;
+import io.stillpoint.tck.storage.AtomicityContract;
 import io.stillpoint.tck.storage.CatalogContract;
 import io.stillpoint.tck.storage.CommitContract;
 import io.stillpoint.tck.storage.ConcurrencyContract;
 import io.stillpoint.tck.storage.DeletionContract;
 import io.stillpoint.tck.storage.ExclusiveContract;
+import io.stillpoint.tck.storage.FenceContract;
 import io.stillpoint.tck.storage.LifecycleContract;
+import io.stillpoint.tck.storage.LinearizabilityContract;
 import io.stillpoint.tck.storage.LockContract;
+import io.stillpoint.tck.storage.ModelContract;
+import io.stillpoint.tck.storage.OverlapContract;
 import io.stillpoint.tck.storage.RangeContract;
 import io.stillpoint.tck.storage.ReadContract;
 import io.stillpoint.tck.storage.WeakeningContract;
@@ -57,6 +66,18 @@ public abstract class BackendTck implements BackendSource {
   class Concurrent extends ConcurrencyContract {}
 
   @Nested
+  class Models extends ModelContract {}
+
+  @Nested
+  class Atomicity extends AtomicityContract {}
+
+  @Nested
+  class Fences extends FenceContract {}
+
+  @Nested
+  class Histories extends LinearizabilityContract {}
+
+  @Nested
   class Weakenings extends WeakeningContract {}
 
   @Nested
@@ -71,6 +92,26 @@ public abstract class BackendTck implements BackendSource {
   @Nested
   @Needs({Feature.DURABLE, Feature.EXCLUSIVE})
   class Exclusive extends ExclusiveContract {}
+
+  @Nested
+  @Needs({Feature.DURABLE, Feature.OVERLAPPING})
+  class Overlaps extends OverlapContract {}
+
+  @Nested
+  @Needs(Feature.DURABLE)
+  class Durability extends DurabilityContract {}
+
+  @Nested
+  @Needs(Feature.DURABLE)
+  class Crashes extends CrashContract {}
+
+  @Nested
+  @Needs(Feature.DURABLE)
+  class DiskErrors extends DiskErrorContract {}
+
+  @Nested
+  @Needs(Feature.SNAPSHOTS)
+  class Instants extends InstantContract {}
 
   @Nested
   @Needs(Feature.SNAPSHOTS)

@@ -40,6 +40,10 @@ final class TckReport {
         .add(detail);
   }
 
+  synchronized boolean hasFailures() {
+    return sections.containsKey(Section.FAILED);
+  }
+
   @Override
   public synchronized String toString() {
     Set<String> failed = sections.getOrDefault(Section.FAILED, Map.of()).keySet();

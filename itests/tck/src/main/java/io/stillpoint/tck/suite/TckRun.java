@@ -41,8 +41,13 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
     if (!Pattern.compile(System.getProperty("stillpoint.tck.only", "")).matcher(name).find()) {
       return omit(test, "tests that stillpoint.tck.only excludes");
     }
-    if (Contracts.isSample() && test.getTags().contains("processes")) {
-      return omit(test, "tests with child processes, which a sample omits");
+    if (run.report().hasFailures()
+        && test.getConfigurationParameter("stillpoint.tck.failFast", Boolean::valueOf)
+            .orElse(false)) {
+      return omit(test, "tests after the first failure");
+    }
+    if (Contracts.isSample() && test.getTags().contains(Contracts.FULL)) {
+      return omit(test, "long tests, which a sample omits");
     }
     return ConditionEvaluationResult.enabled("applies");
   }

@@ -14,6 +14,8 @@ public enum MutantModule {
   POSTGRES("postgres", "postgres-bundle"),
   MONGODB("mongodb", "mongodb-bundle"),
   CASSANDRA("cassandra", "cassandra-bundle"),
+  /** A test fixture, whose sources have the prefix {@code hooks/}. */
+  ROCKSDB("rocksdb", "itests/tck"),
   ENGINE("engine", "runtime/engine");
 
   /** The project root. Modules that run mutants are two folders below it. */

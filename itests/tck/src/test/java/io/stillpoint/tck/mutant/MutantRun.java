@@ -69,6 +69,7 @@ final class MutantRun {
             .selectors(target(mutant, loader))
             // Keep a mutant's results out of the compatibility table.
             .configurationParameter("stillpoint.tck.results", "")
+            .configurationParameter("stillpoint.tck.failFast", "true")
             .build();
     Listener listener = new Listener();
     FutureTask<Void> running =

@@ -28,6 +28,7 @@ class MutantsTest {
           CoordinationMutants.all(),
           MongoMutants.all(),
           CassandraMutants.all(),
+          RocksMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
           PostgresSnapshotMutants.all(),

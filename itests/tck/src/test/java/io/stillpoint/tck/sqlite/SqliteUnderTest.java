@@ -112,6 +112,8 @@ final class SqliteUnderTest implements BackendUnderTest {
     return Map.of(
         BackendProperties.BACKEND,
         "sqlite",
+        BackendProperties.NON_BLOCKING,
+        true,
         BackendProperties.UPDATE_MODE,
         UpdateMode.EXCLUSIVE.name(),
         BackendProperties.DURABLE,

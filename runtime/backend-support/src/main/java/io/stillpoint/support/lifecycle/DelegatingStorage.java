@@ -131,6 +131,11 @@ public final class DelegatingStorage implements StorageEngine {
   }
 
   @Override
+  public boolean flush(Deadline deadline) {
+    return current.get().flush(deadline);
+  }
+
+  @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     return current.get().measure(table, space, deadline);
   }

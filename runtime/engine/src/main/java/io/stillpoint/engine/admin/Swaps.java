@@ -73,5 +73,15 @@ public interface Swaps {
    *
    * @throws AdminException if a table has no swap or has not been cut over
    */
-  List<SwapSummary> finish(String account, List<String> tables);
+  default List<SwapSummary> finish(String account, List<String> tables) {
+    return finish(account, tables, false);
+  }
+
+  /**
+   * Like {@link #finish(String, List)}.
+   *
+   * @param force whether to proceed although the serving instance cannot confirm that its copy is
+   *     durable
+   */
+  List<SwapSummary> finish(String account, List<String> tables, boolean force);
 }

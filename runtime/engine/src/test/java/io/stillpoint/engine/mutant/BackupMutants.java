@@ -20,6 +20,11 @@ final class BackupMutants {
                 "new PinnedRevision(JobRecords.COLLECTION, job.id(), revision)",
                 ""),
         Mutant.ofEngine(
+                "completes a backup whose snapshot ended early",
+                TESTS + "TruncatedSnapshotTest#failsBackup",
+                "BKP-3/state")
+            .edit("backup/snapshot/SnapshotSource.java", ".checking(sample)", ""),
+        Mutant.ofEngine(
                 "loads a backup before verifying it",
                 TESTS + "DamagedBackupTest#rejectsDamagedDataFiles",
                 "BKP-4/verify-first")

@@ -25,6 +25,11 @@ final class SwapMutants {
                 "if (write.table().definition().isPaused()) {",
                 "if (write.table().definition().isPaused() && writes.isEmpty()) {"),
         Mutant.ofEngine(
+                "deletes the old copy although the new one may not be durable",
+                TEST + "keepsOldCopyUntilNewOneIsKnownToBeDurable",
+                "RT-5/durable")
+            .edit("admin/impl/SwapAdmin.java", "!context.flush(instance)", "instance.isEmpty()"),
+        Mutant.ofEngine(
                 "does not replicate the last dirty keys",
                 TEST + "preservesWriteJustBeforePause",
                 "RT-5/lost")

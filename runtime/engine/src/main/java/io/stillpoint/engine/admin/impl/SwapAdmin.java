@@ -180,8 +180,32 @@ public final class SwapAdmin implements Swaps {
   }
 
   @Override
-  public List<SwapSummary> finish(String account, List<String> tables) {
-    return translatingErrors(() -> request(account, tables, State.FINISHING));
+  public List<SwapSummary> finish(String account, List<String> tables, boolean force) {
+    return translatingErrors(
+        () -> {
+          if (!force) {
+            List<SwapRecord> open = context.records().listOpen();
+            tables.stream()
+                .map(table -> requireRecord(open, account, table))
+                .distinct()
+                .forEach(this::requireDurable);
+          }
+          return request(account, tables, State.FINISHING);
+        });
+  }
+
+  private void requireDurable(SwapRecord record) {
+    validate(record, State.FINISHING);
+    for (Member member : record.members()) {
+      String instance =
+          context.registration(record, member).map(row -> row.instance()).orElse(null);
+      if (instance != null && !context.flush(instance)) {
+        throw new AdminException(
+            ("The old copy of '%s' is kept, because the backend of '%s' cannot confirm that the new one is durable: it does not implement flush. "
+                    + "Update the backend, or create a backup and run swap:finish --force.")
+                .formatted(member.name(), instance));
+      }
+    }
   }
 
   /** Changes the state of the tables' swaps, validating all of them before storing any. */

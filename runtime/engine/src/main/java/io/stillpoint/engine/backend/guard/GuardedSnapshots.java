@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a {@link SnapshotEngine} and reports its contract violations: unordered items in a {@code
- * keyOrdered} snapshot, unexpected exceptions and leaked permits. It cannot detect a cursor that
- * silently ends early.
+ * keyOrdered} snapshot, unexpected exceptions and leaked permits. {@code SampledItems} detects a
+ * cursor that silently ends early.
  */
 public final class GuardedSnapshots implements SnapshotEngine {
   private final SnapshotEngine snapshots;

@@ -367,6 +367,11 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   @Override
+  public boolean flush(Deadline deadline) {
+    return mutate("flush", deadline, () -> storage.flush(deadline));
+  }
+
+  @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     return read("measure", deadline, () -> storage.measure(table, space, deadline));
   }

@@ -25,6 +25,7 @@ public final class OpenSnapshot implements AutoCloseable {
 
   private final Instant openedAt;
   private final long startNanos = System.nanoTime();
+  private @Nullable SampledItems sample;
   private volatile long items;
   private volatile @Nullable String expiryReason;
 
@@ -50,9 +51,18 @@ public final class OpenSnapshot implements AutoCloseable {
     keyOrdered = !anyOrder && snapshot.keyOrdered();
   }
 
+  /** Makes the end of the items fail if a sampled one is missing. Call before the first read. */
+  OpenSnapshot checking(SampledItems sampled) {
+    sample = sampled;
+    return this;
+  }
+
   /** Returns the next item, or null at the end; see {@link EntryCursor#next}. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
   public @Nullable Entry next() {
+    // Cleared first, because the null that follows an error or the end must not be checked.
+    SampledItems sampled = sample;
+    sample = null;
     Entry entry;
     try {
       entry = cursor.next();
@@ -65,6 +75,10 @@ public final class OpenSnapshot implements AutoCloseable {
     }
     if (entry != null) {
       items++;
+      sample = sampled;
+    }
+    if (sampled != null) {
+      sampled.check(entry);
     }
     return entry;
   }

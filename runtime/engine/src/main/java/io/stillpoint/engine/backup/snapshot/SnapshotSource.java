@@ -115,12 +115,14 @@ public final class SnapshotSource {
   public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
     TableRegistration row = registration(account, table);
     while (true) {
-      String instance = servingCopy(row).instance();
+      LocatedTable copy = servingCopy(row);
+      String instance = copy.instance();
       SnapshotEngine engine = directory.snapshots(instance);
+      SampledItems sample = new SampledItems(backends, instance, copy.stored());
       TableSnapshot opened =
           engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
-        return track(engine, opened, instance, purpose, anyOrder);
+        return track(engine, opened, instance, purpose, anyOrder).checking(sample);
       }
       // A swap cut over after the table was located; locate it again.
       opened.close();

@@ -2,7 +2,9 @@ package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecord;
@@ -53,6 +55,16 @@ public record SwapContext(
         locator().alter(copy, copy.definition().withSwap(swap), defaultDeadline());
     tables.update(altered.stored(), altered.instance());
     return altered;
+  }
+
+  /**
+   * Has an instance force its loads to stable storage. Returns false if it claims to be durable but
+   * cannot confirm that. The operator accepted a volatile instance when starting the swap.
+   */
+  public boolean flush(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      return !lease.properties().durable() || lease.service().flush(defaultDeadline());
+    }
   }
 
   public Instant now() {

@@ -99,7 +99,7 @@ final class TableMover {
       case REGISTER -> Cutover.register(table);
       case RESUME_WRITES -> Cutover.resumeWrites(table);
       case RELEASE -> release(table);
-      case DELETE_TARGET -> context.locator().delete(table.target(), defaultDeadline());
+      case DELETE_TARGET -> deleteTarget(table);
       case CLEAR_DIRTY_KEYS -> finishCleanup(table, until);
       case AWAIT_TARGET -> awaitTarget(table);
       case AWAIT_RECOVERY ->
@@ -120,6 +120,17 @@ final class TableMover {
     bulkCopy = new BulkCopy(resumed);
     pass = new CatchUpPass();
     cutover = new Cutover(pass);
+  }
+
+  /**
+   * A copy that once served may be the only one that would survive a crash, so the other is
+   * flushed.
+   */
+  private static void deleteTarget(SwappedTable table) {
+    if (table.source != null && table.target().isComplete()) {
+      table.context.flush(table.source().instance());
+    }
+    table.context.locator().delete(table.target(), defaultDeadline());
   }
 
   private static void awaitTarget(SwappedTable table) {
@@ -243,6 +254,8 @@ final class TableMover {
     }
     progress.millis += elapsedMillis(until);
     if (comparison.isComplete(progress.cursor)) {
+      // Before the cutover, after which a crash that loses loads would go unnoticed.
+      table.context.flush(table.targetInstance);
       table.enter(SwapPhase.FINAL_CATCH_UP);
     }
     table.checkpoint();

@@ -45,6 +45,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -150,6 +151,43 @@ class SwapTest {
     server.put("Music", 1, "after");
     assertEquals(Map.of(), server.dump("left", "Music", Spaces.DIRTY), "capture has stopped");
     assertEquals("left", server.servedBy("Music"));
+  }
+
+  @Test
+  @Tag("DDB-12")
+  void keepsOldCopyUntilNewOneIsKnownToBeDurable() {
+    List<String> flushes = new CopyOnWriteArrayList<>();
+    server.close();
+    instances.computeIfPresent(
+        "right",
+        (name, right) ->
+            right.around(
+                "flush",
+                (arguments, real) -> {
+                  flushes.add(
+                      server.servedBy("Music")
+                          + (server.stored("left", "Music") == null ? "" : ", both copies"));
+                  return false;
+                }));
+    server = open();
+    server.createWithItems("Music");
+    swap("Music");
+    server.awaitState("Music", "CUT_OVER");
+    assertEquals(List.of("left, both copies"), flushes, "[RT-5/flushed] before the cutover");
+
+    AdminException refusal =
+        assertThrows(
+            AdminException.class,
+            () -> server.swaps.finish(SwapServer.ACCOUNT, List.of("Music")),
+            "[RT-5/durable]");
+    assertTrue(refusal.getMessage().contains("swap:finish --force"), refusal.getMessage());
+    assertEquals("CUT_OVER", server.status("Music").state());
+
+    flushes.clear();
+    server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"), true);
+    server.awaitState("Music", "ENDED");
+    assertEquals(
+        Set.of("right, both copies"), Set.copyOf(flushes), "[RT-5/flushed] before the deletion");
   }
 
   /** On PostgreSQL, a running pg_dump defers the drop of the old copies in this way. */

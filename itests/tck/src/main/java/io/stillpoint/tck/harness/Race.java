@@ -1,17 +1,19 @@
-package io.stillpoint.tck.coordination;
+package io.stillpoint.tck.harness;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /** Runs tasks concurrently, starting them together from a barrier. */
-final class Race {
+public final class Race {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private Race() {}
@@ -21,7 +23,7 @@ final class Race {
    *
    * @throws Exception if a task fails or does not finish within a minute
    */
-  static <T> List<T> run(List<Callable<T>> callers) throws Exception {
+  public static <T> List<T> run(List<Callable<T>> callers) throws Exception {
     CyclicBarrier barrier = new CyclicBarrier(callers.size());
     ExecutorService pool = Executors.newFixedThreadPool(callers.size());
     try {
@@ -39,14 +41,18 @@ final class Race {
         results.add(future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       }
       return results;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof AssertionError failure) {
+        throw failure;
+      }
+      throw e;
     } finally {
       pool.shutdownNow();
     }
   }
 
   /** Runs the given number of tasks, creating each from its index. */
-  static <T> List<T> run(int callers, java.util.function.IntFunction<Callable<T>> caller)
-      throws Exception {
+  public static <T> List<T> run(int callers, IntFunction<Callable<T>> caller) throws Exception {
     List<Callable<T>> all = new ArrayList<>();
     for (int i = 0; i < callers; i++) {
       all.add(caller.apply(i));

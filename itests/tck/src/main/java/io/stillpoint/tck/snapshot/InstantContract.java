@@ -1,0 +1,171 @@
+package io.stillpoint.tck.snapshot;
+
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
+
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.snapshot.EntryCursor;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.tck.harness.Contracts;
+import io.stillpoint.tck.harness.Facts;
+import io.stillpoint.tck.harness.Model;
+import io.stillpoint.tck.harness.Observers;
+import io.stillpoint.tck.harness.SnapshotBehavior;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Verifies without hooks that a snapshot is complete, and that all of it is of one instant. */
+@Tag("CONF-2")
+@Tag(Contracts.FULL)
+public abstract class InstantContract extends SnapshotContractTest {
+  private static final List<EntryKey> KEYS = List.of(key("a", ""), key("z", ""));
+
+  /** A large document widens the gap between reading the record and starting the snapshot. */
+  private static final String PADDING = " ".repeat(60_000);
+
+  /**
+   * Each version replaces the index, and then writes the items and the new index. A snapshot that
+   * spans either step has a combination that never existed.
+   */
+  @Test
+  void readsDefinitionAndEntriesAtOneInstant() throws Exception {
+    Model model = new Model(this::storage);
+    TableId id = model.create(TableId.random(), "Racing", 1).id();
+    advance(model, id, 1);
+    try (Observers readers =
+        new Observers(Math.min(8, freePermits()), reader -> inspect(), /* suspend= */ true)) {
+      repeat(
+          600,
+          round -> {
+            if (!readers.hasFailed()) {
+              advance(model, id, round + 2);
+            }
+          });
+    }
+  }
+
+  private static void advance(Model model, TableId id, int version) {
+    model.alter(id, text(version + PADDING), Set.of(Spaces.FIRST_INDEX + version));
+    List<Change> puts = new ArrayList<>();
+    for (int space : List.of(Spaces.ITEMS, Spaces.FIRST_INDEX + version)) {
+      KEYS.forEach(
+          key -> puts.add(Change.put(id, space, key, Expectation.any(), text("" + version))));
+    }
+    model.commit(puts);
+  }
+
+  private void inspect() {
+    try (TableSnapshot snapshot = openRaw("Racing")) {
+      int defined = Integer.parseInt(snapshot.table().document().slice(0, 8).utf8().strip());
+      int index = Spaces.FIRST_INDEX + defined;
+      List<Integer> indexed =
+          snapshot.table().spaces().contains(index) ? versions(snapshot.entries(index)) : null;
+      List<Integer> items = versions(snapshot.items());
+      boolean written = items.equals(List.of(defined, defined));
+      require(
+          "CONF-2/one-instant",
+          "a snapshot's definition, index and items are of one instant",
+          (written || items.equals(List.of(defined - 1, defined - 1)))
+              && (indexed == null || indexed.equals(written ? items : List.of())),
+          () ->
+              "definition "
+                  + defined
+                  + " with the items "
+                  + items
+                  + " and the index entries "
+                  + indexed);
+    } catch (LimitExceededException e) {
+      // A backend may take permits for its own work, such as dropping an index.
+    } catch (SnapshotExpiredException e) {
+      require(
+          "CONF-6/index-drop",
+          "a snapshot survives an index drop, as declared",
+          behavior().onIndexDrop() == SnapshotBehavior.Ending.ONE_ERROR,
+          () -> e);
+    }
+  }
+
+  private static List<Integer> versions(EntryCursor cursor) {
+    List<Integer> versions = new ArrayList<>();
+    for (Entry entry = cursor.next();
+        entry != null && versions.size() < 10;
+        entry = cursor.next()) {
+      versions.add(Integer.parseInt(entry.value().utf8()));
+    }
+    return versions;
+  }
+
+  @Test
+  void keepsRecordAndEntriesOfOpenCall() {
+    Model model = new Model(this::storage);
+    TableId id = model.create(TableId.random(), "Later", 1).id();
+    advance(model, id, 1);
+    StoredTable before = model.table(id);
+    try (TableSnapshot snapshot = openRaw("Later")) {
+      model.alter(id, text("later"), before.spaces());
+      put(model.table(id).at(), KEYS.get(0), "2");
+      requireEqual(
+          "CONF-2/one-instant", "the record is that of the open call", before, snapshot.table());
+      requireEqual(
+          "CONF-2/one-instant",
+          "the items are those of the open call",
+          List.of(1, 1),
+          versions(snapshot.items()));
+    }
+  }
+
+  /** The sizes are at and beyond common limits of pages, buffers and counters. */
+  @Test
+  @Tag("CONF-6")
+  void returnsEveryEntryAtAnySize() {
+    Model model = new Model(this::storage);
+    StoredTable table = model.create(TableId.random(), "Growing", 1);
+    Collection<Entry> stored = model.space(table.id(), Spaces.ITEMS).values();
+    for (int size :
+        List.of(0, 1, 100, 101, 128, 256, 257, 500, 512, 1000, 1001, 1024, 1025, 10_000, 66_000)) {
+      while (stored.size() < size) {
+        model.load(
+            table.id(),
+            Spaces.ITEMS,
+            IntStream.range(stored.size(), Math.min(size, stored.size() + 5000))
+                .mapToObj(i -> new Entry(key("p" + i % 100, "" + i), WriteId.fresh(), text("x")))
+                .toList());
+      }
+      for (boolean anyOrder : List.of(false, true)) {
+        try (TableSnapshot snapshot = openRaw("Growing")) {
+          requireAll(
+              stored, Drain.all(anyOrder ? snapshot.itemsInAnyOrder() : snapshot.items(), "items"));
+        }
+      }
+      requireAll(stored, Facts.scan(storage(), table.at(), Spaces.ITEMS));
+    }
+  }
+
+  private static void requireAll(Collection<Entry> stored, List<Entry> read) {
+    require(
+        "CONF-6/complete",
+        "a snapshot or scan returns each of " + stored.size() + " entries once",
+        read.stream().sorted(Comparator.comparing(Entry::key)).toList().equals(List.copyOf(stored)),
+        () -> read.size() + " entries, or wrong ones");
+  }
+
+  /** Unlike the engine, does not parse the document. */
+  private TableSnapshot openRaw(String table) {
+    return instance().snapshots().openTableSnapshot(ACCOUNT, table, Model.deadline());
+  }
+}

@@ -1,0 +1,60 @@
+package io.stillpoint.tck.rocksdb;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Folders;
+import io.stillpoint.tck.harness.SnapshotBehavior;
+import io.stillpoint.tck.suite.BackendTck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+
+/** Shows that the backend of the RocksDB mutants passes the TCK when it has no defect. */
+@Tag("slow")
+class RocksContractTest extends BackendTck {
+  @Override
+  public BackendUnderTest backend() throws IOException {
+    return new RocksUnderTest(Files.createTempDirectory("stillpoint-tck").toString());
+  }
+
+  private record RocksUnderTest(String path) implements BackendUnderTest {
+    @Override
+    public String name() {
+      return "RocksDB, a test fixture";
+    }
+
+    @Override
+    public Map<String, ?> properties() {
+      return Map.of(BackendProperties.DURABLE, true);
+    }
+
+    @Override
+    public Instance open() throws IOException {
+      return opener().open();
+    }
+
+    @Override
+    public Opener opener() {
+      String folder = path;
+      return () -> new RocksStorage(Path.of(folder));
+    }
+
+    @Override
+    public Optional<Path> folder() {
+      return Optional.of(Path.of(path));
+    }
+
+    @Override
+    public SnapshotBehavior snapshotBehavior() {
+      return SnapshotBehavior.builder().keyOrdered().build();
+    }
+
+    @Override
+    public void close() throws IOException {
+      Folders.delete(Path.of(path));
+    }
+  }
+}
