@@ -45,7 +45,7 @@
   <!-- All versions are defined here. Modules do not declare their own. -->
   <properties>
     <!-- Tags that the default build excludes. Each must also appear in soak.part. -->
-    <soak.only>slow | backends | layouts | failover | ring | bulkheads | guide</soak.only>
+    <soak.only>slow | backends | layouts | failover | sharded | ring | bulkheads | guide</soak.only>
     <excluded.tags>interop | ${soak.only}</excluded.tags>
     <!-- Test JVMs are too short-lived to benefit from the C2 compiler or a parallel collector. -->
     <!-- Without C2 the code cache defaults to 48 MB, which tests that reload the engine exhaust. -->
@@ -1036,7 +1036,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <!-- The kill tests take longest, so they start early. -->
         <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | ring | bulkheads | guide</soak.part>
+        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | sharded | ring | bulkheads | guide</soak.part>
         <soak.only>none</soak.only>
       </properties>
       <build>

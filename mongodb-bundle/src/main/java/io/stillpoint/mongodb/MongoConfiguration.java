@@ -9,13 +9,15 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
  */
 @ObjectClassDefinition(
     name = "MongoDB backend instance",
-    description = "Stores tables in a MongoDB replica set. Each file configures one instance.")
+    description =
+        "Stores tables in a MongoDB replica set or sharded cluster. Each file configures one instance.")
 @interface MongoConfiguration {
   @AttributeDefinition(
       description = "Instance name, unique in the server: letters, digits, '-' and '_'.")
   String instance();
 
-  @AttributeDefinition(description = "Connection string of the replica set, without credentials.")
+  @AttributeDefinition(
+      description = "Connection string of the replica set or the routers, without credentials.")
   String uri();
 
   @AttributeDefinition(description = "Database for this instance alone, created if missing.")

@@ -1,6 +1,7 @@
 package io.stillpoint.mongodb;
 
 import com.mongodb.MongoException;
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
@@ -30,8 +31,8 @@ import java.util.Optional;
 
 /**
  * Runs one configured MongoDB instance. A background thread connects, retrying until it succeeds,
- * and then monitors the replica set. The driver follows elections and recovers from short outages
- * itself, so the thread only reports them.
+ * and then monitors the replica set or sharded cluster. The driver follows elections and recovers
+ * from short outages itself, so the thread only reports them.
  */
 public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   /**
@@ -45,6 +46,9 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
    * entries.
    */
   private static final int MAX_BATCH_ENTRIES = 100 * (2 + 2 * 25) + 2 * 100;
+
+  /** Each {@code alter} of a swap's write pause is a two-phase commit on all shards. */
+  private static final long SHARDED_PAUSE_MILLIS = 1_000;
 
   /** The services that live as long as one client. */
   public record Session(MongoStorage storage, MongoSnapshots snapshots) {}
@@ -60,6 +64,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   /** The calls of the latest client, so that {@link #close} can interrupt a connection attempt. */
   private volatile CallExecutor calls;
 
+  private volatile boolean sharded;
   private volatile String unsupportedReason;
   private volatile Optional<Duration> snapshotLifetime = Optional.empty();
 
@@ -96,6 +101,9 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   public Map<String, ?> serviceProperties() {
     Map<String, Object> properties = new HashMap<>(super.serviceProperties());
     snapshotLifetime.ifPresent(lifetime -> properties.put(SNAPSHOT_LIFETIME, lifetime.toMillis()));
+    if (sharded) {
+      properties.put(BackendProperties.PAUSE_BUDGET, SHARDED_PAUSE_MILLIS);
+    }
     return properties;
   }
 
@@ -137,6 +145,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
     try {
       snapshotLifetime = monitor.initialize(creationRefusal());
       unsupportedReason = null;
+      sharded = database.isSharded();
       serve(database, monitor);
     } catch (StorageException e) {
       unsupportedReason = e instanceof UnsupportedException ? e.getMessage() : null;

@@ -17,7 +17,6 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.mongodb.testing.MongoProcess;
-import io.stillpoint.mongodb.testing.MongoTestServer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +68,7 @@ class CatalogTest extends TableFixture {
   void reclaimsOnlyOrphanedTableCollections() {
     String live = tableCollections().get(0);
     String orphan = "t_" + "0".repeat(32) + "_" + "0".repeat(16);
-    MongoTestServer.database(database).createCollection(orphan);
+    direct().createCollection(orphan);
     assertEquals(
         List.of(orphan),
         storage.diagnostics().orphans(deadline()).stream().map(Orphan::name).toList());

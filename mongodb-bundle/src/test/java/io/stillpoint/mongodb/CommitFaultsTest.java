@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
@@ -13,7 +14,6 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.CommitOutcome.Applied;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Gauge;
@@ -22,7 +22,6 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.mongodb.testing.ReplicaSet;
 import io.stillpoint.support.concurrent.Stages;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,10 +39,6 @@ class CommitFaultsTest extends TableFixture {
   private static final String COMMIT = "commitTransaction";
   private static final String UNREPLICATED =
       "writeConcernError: {code: 64, errmsg: 'waiting for replication timed out'}";
-
-  private static Deadline shortDeadline() {
-    return Deadline.after(Duration.ofSeconds(2));
-  }
 
   @Test
   @Tag("MONGO-4")
@@ -213,6 +208,7 @@ class CommitFaultsTest extends TableFixture {
   @Tag("slow")
   @Tag("MONGO-4")
   void needsMajorityForWritesAndConsistentReads() {
+    assumeTrue(cluster() == null, "ShardedTest covers the barrier of each shard");
     ReplicaSet replicas = closeLater(new ReplicaSet(2));
     openWithTable(replicas.uri());
     commit(storage, insert("a"));

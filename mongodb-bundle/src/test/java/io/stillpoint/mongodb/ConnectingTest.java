@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.stillpoint.api.error.TransientException;
@@ -18,6 +19,7 @@ import io.stillpoint.mongodb.database.DatabaseMonitor;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.mongodb.testing.MongoProcess;
 import io.stillpoint.mongodb.testing.ReplicaSet;
+import io.stillpoint.mongodb.testing.ShardedCluster;
 import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +84,7 @@ class ConnectingTest {
         "uri=s3cr3t",
         "uri=mongodb+srv://a.b.invalid/?maxPoolSize=s3cr3t",
         "uri=mongodb://host/?compressors=zstd",
+        "uri=mongodb://host/?loadBalanced=true",
         "uri=mongodb://host/?proxyPassword=s3cr3t",
         "password=s3cr3t",
         "database=admin",
@@ -103,11 +106,64 @@ class ConnectingTest {
   }
 
   @Test
-  @Tag("slow")
-  void rejectsShardedCluster() {
+  @Tag("sharded")
+  void rejectsClusterWithoutShards() {
     try (ReplicaSet configServers = new ReplicaSet(1, "--configsvr")) {
-      assertUnsupported(MongoProcess.mongos(configServers), "sharded cluster");
+      assertUnsupported(MongoProcess.mongos(configServers), "no shards");
     }
+  }
+
+  @Test
+  @Tag("sharded")
+  @Tag("MONGO-6")
+  void worksOnClusterWithDocumentedRolesAndReportsLostShard(@TempDir Path folder) throws Exception {
+    String password = "password=file:" + Files.writeString(folder.resolve("password"), SECRET);
+    try (ShardedCluster cluster =
+        new ShardedCluster(List.of(1, 1), "--keyFile=" + keyFile(folder))) {
+      createUser(cluster.routers().get(0));
+      try (MongoInstance instance = start(cluster.uri(), "user=app", password);
+          MongoClient root = MongoClients.create(cluster.uri().replace("//", "//root:root@"))) {
+        awaitStatus("FAILED Access .*listShards.*clusterMonitor.*");
+        grant(root, "clusterMonitor");
+        awaitStatus("FAILED Access .*enableSharding\\).*");
+        grant(root, "enableSharding");
+        awaitStatus("SERVING.*");
+        assertRollsBackAbandonedTransaction(instance.storage(), cluster.routers().get(0));
+        MongoProcess shard = cluster.shards().get(1).primary();
+        shard.kill();
+        awaitStatus("CONNECTING Cannot reach .*every shard.*");
+        shard.start();
+        awaitStatus("SERVING.*");
+      }
+    }
+  }
+
+  private static void grant(MongoClient root, String role) {
+    root.getDatabase("admin")
+        .runCommand(BsonDocument.parse("{grantRolesToUser: 'app', roles: ['" + role + "']}"));
+  }
+
+  /** An open transaction of the same user and application keeps the table from being deleted. */
+  private void assertRollsBackAbandonedTransaction(StorageEngine storage, MongoProcess router) {
+    StoredTable table =
+        storage.create(TableFixture.newTable(TableId.random(), 1), TableFixture.deadline());
+    assertEquals(List.of(), storage.diagnostics().orphans(TableFixture.deadline()));
+    String uri =
+        "mongodb://app:%s@%s/?appName=stillpoint:%s".formatted(SECRET, router.host(), database);
+    try (MongoClient client = MongoClients.create(uri);
+        ClientSession session = client.startSession()) {
+      session.startTransaction();
+      client.getDatabase(database).getCollection("catalog").deleteMany(session, new BsonDocument());
+      storage.delete(table.at(), TableFixture.deadline());
+      MongoProcess.await(
+          "the table is gone", () -> storage.tables(TableFixture.deadline()).isEmpty());
+    }
+  }
+
+  private static Path keyFile(Path folder) throws Exception {
+    return Files.setPosixFilePermissions(
+        Files.writeString(folder.resolve("members"), "sharedkey"),
+        PosixFilePermissions.fromString("rw-------"));
   }
 
   @Test
@@ -152,15 +208,12 @@ class ConnectingTest {
   @Tag("slow")
   void worksOverTlsWithOnlyReadWriteRole(@TempDir Path folder) throws Exception {
     Path certificate = selfSignedCertificate(folder);
-    Path keyFile =
-        Files.setPosixFilePermissions(
-            Files.writeString(folder.resolve("members"), "sharedkey"),
-            PosixFilePermissions.fromString("rw-------"));
+
     Path password = Files.writeString(folder.resolve("password"), SECRET + "-old");
     try (ReplicaSet replicas =
         new ReplicaSet(
             1,
-            "--keyFile=" + keyFile,
+            "--keyFile=" + keyFile(folder),
             "--tlsMode=allowTLS",
             "--tlsCertificateKeyFile=" + certificate + ".key",
             "--tlsCAFile=" + certificate,

@@ -13,7 +13,6 @@ import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.support.concurrent.Stages;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -70,10 +69,13 @@ class SegmentIndexTest extends TableFixture {
     }
     indexed.get().remove("readConcern");
     BsonDocument stats =
-        MongoTestServer.database(database)
+        direct()
             .runCommand(new BsonDocument("explain", indexed.get()), BsonDocument.class)
             .getDocument("executionStats");
-    assertTrue(stats.getNumber("totalKeysExamined").intValue() < 150, stats::toJson);
+    assertTrue(
+        stats.getNumber("totalKeysExamined").intValue()
+            < 150 * (cluster() == null ? 1 : cluster().shards().size()),
+        stats::toJson);
     assertEquals(expected, scan(3000, deadline()));
 
     removeBuckets();

@@ -3,6 +3,7 @@ package io.stillpoint.mongodb;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Batch;
@@ -21,6 +22,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.database.StepListener;
+import io.stillpoint.mongodb.testing.ClusterClient;
 import io.stillpoint.mongodb.testing.FailPoint;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.support.concurrent.Stages;
@@ -31,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -46,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class TableFixture implements StepListener {
   static final int ALWAYS = 1_000_000;
 
-  final String database = MongoTestServer.createDatabase();
+  final String database = "test_" + UUID.randomUUID();
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   volatile Consumer<BsonDocument> onCommand = command -> {};
   volatile BiConsumer<BsonDocument, BsonDocument> onReply = (command, reply) -> {};
@@ -54,17 +57,35 @@ abstract class TableFixture implements StepListener {
   StorageEngine storage;
   StoredTable table;
 
+  /** Returns the sharded cluster to test, or null for the shared replica set. */
+  ClusterClient cluster() {
+    return null;
+  }
+
+  private String uri() {
+    return cluster() == null ? MongoTestServer.uri() : cluster().uri();
+  }
+
+  /** Returns a handle that bypasses the backend. */
+  final MongoDatabase direct() {
+    return cluster() == null ? MongoTestServer.database(database) : cluster().database(database);
+  }
+
   @BeforeEach
   void openOnSharedServer() {
-    openWithTable(MongoTestServer.uri());
+    openWithTable(uri());
+  }
+
+  private MongoInstance open(String name, String uri, StepListener steps) {
+    return closeLater(
+        MongoInstances.open(
+            MongoInstances.settings(
+                List.of("instance=" + name, "uri=" + uri, "database=" + database)),
+            steps));
   }
 
   final void openWithTable(String uri) {
-    instance =
-        closeLater(
-            MongoInstances.open(
-                MongoInstances.settings(MongoTestServer.config("test", database), "uri=" + uri),
-                this));
+    instance = open("test", uri, this);
     storage = instance.storage();
     table = storage.create(newTable(TableId.random(), 1), deadline());
   }
@@ -74,7 +95,7 @@ abstract class TableFixture implements StepListener {
     for (AutoCloseable resource : resources) {
       resource.close();
     }
-    MongoTestServer.dropDatabase(database);
+    direct().drop();
   }
 
   @Override
@@ -93,11 +114,15 @@ abstract class TableFixture implements StepListener {
   }
 
   final StorageEngine otherServer() {
-    return closeLater(MongoInstances.open("other", database)).storage();
+    return open("other", uri(), StepListener.NONE).storage();
   }
 
   final void failCommand(String command, int times, String fault) {
-    closeLater(new FailPoint(database, command, times, fault));
+    Consumer<String> admin =
+        cluster() == null
+            ? MongoTestServer::admin
+            : json -> cluster().routers().forEach(router -> cluster().adminAt(router, json));
+    closeLater(new FailPoint(admin, database, command, times, fault));
   }
 
   /** Runs an action once, just before the instance next sends a command that has the field. */
@@ -113,6 +138,10 @@ abstract class TableFixture implements StepListener {
 
   static Deadline deadline() {
     return Deadline.after(Duration.ofSeconds(20));
+  }
+
+  static Deadline shortDeadline() {
+    return Deadline.after(Duration.ofSeconds(2));
   }
 
   static NewTable newTable(TableId id, long revision) {
@@ -170,14 +199,13 @@ abstract class TableFixture implements StepListener {
   }
 
   final List<String> tableCollections() {
-    return MongoTestServer.database(database).listCollectionNames().into(new ArrayList<>()).stream()
+    return direct().listCollectionNames().into(new ArrayList<>()).stream()
         .filter(name -> name.startsWith("t_"))
         .toList();
   }
 
   final MongoCollection<BsonDocument> collection() {
-    return MongoTestServer.database(database)
-        .getCollection(tableCollections().get(0), BsonDocument.class);
+    return direct().getCollection(tableCollections().get(0), BsonDocument.class);
   }
 
   static void assertContains(String expected, String actual) {

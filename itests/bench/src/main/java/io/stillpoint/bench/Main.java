@@ -70,6 +70,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("postgres-backup-heap", BackupBenchmark::runMemory);
     benchmarks.put("postgres-backup-paced", BackupBenchmark::runPaced);
     benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);
+    benchmarks.put("mongodb-shards", report -> new MongoShardsBenchmark(report).run());
     benchmarks.put("mongodb-snapshot", SnapshotBenchmark::runOnMongo);
     benchmarks.put("mongodb-export", ExportMemoryBenchmark::runOnMongo);
     benchmarks.put("cassandra-requests", CassandraRequestBenchmark::run);

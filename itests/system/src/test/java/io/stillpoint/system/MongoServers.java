@@ -1,6 +1,5 @@
 package io.stillpoint.system;
 
-import io.stillpoint.mongodb.testing.MongoTestServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -25,10 +24,9 @@ public final class MongoServers {
             "stillpoint.cfg", List.of("default=" + defaultInstance)));
   }
 
-  /** Starts a server whose tables are on the shared MongoDB test server. */
-  static FelixServer start(Path data, String database) {
-    FelixServer server =
-        FelixServer.start(data, "local", config(MongoTestServer.uri(), database, "mongo"));
+  /** Starts a server whose tables are on MongoDB. */
+  static FelixServer start(Path data, String uri, String database) {
+    FelixServer server = FelixServer.start(data, "local", config(uri, database, "mongo"));
     server.awaitServing("mongo");
     return server;
   }

@@ -20,7 +20,7 @@ class MovedInstanceIT {
   @Test
   void refusesAnotherMongoDatabase() throws Exception {
     String database = MongoTestServer.createDatabase();
-    try (FelixServer server = MongoServers.start(data, database)) {
+    try (FelixServer server = MongoServers.start(data, MongoTestServer.uri(), database)) {
       check(server, "mongo", "io.stillpoint.mongodb-mongo.cfg", "database=typo");
     } finally {
       MongoTestServer.dropDatabase(database);

@@ -1,6 +1,7 @@
 package io.stillpoint.system;
 
 import io.stillpoint.cassandra.testing.CassandraTestServer;
+import io.stillpoint.mongodb.testing.ClusterClient;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.postgres.TestServer;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.lang.annotation.Annotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,8 +25,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * JUnit extension that injects a server and an SDK client shared between test classes. Tables are
- * on SQLite unless the class or one around it is marked {@link OnPostgres}, {@link OnMongo} or
- * {@link OnCassandra}. Each test must use unique table names.
+ * on SQLite unless the class or one around it is marked {@link OnPostgres}, {@link OnMongo}, {@link
+ * OnShardedMongo} or {@link OnCassandra}. Each test must use unique table names.
  */
 public final class SharedServer implements BeforeAllCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -56,6 +58,9 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
     }
     if (isMarked(context, OnMongo.class)) {
       return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class);
+    }
+    if (isMarked(context, OnShardedMongo.class)) {
+      return store.getOrComputeIfAbsent("sharded", key -> Fixture.onShardedMongo(), Fixture.class);
     }
     if (isMarked(context, OnCassandra.class)) {
       return store.getOrComputeIfAbsent("cassandra", key -> Fixture.onCassandra(), Fixture.class);
@@ -129,7 +134,19 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
       String database = MongoTestServer.createDatabase();
       Path data = folder();
       return new Fixture(
-          data, MongoServers.start(data, database), () -> MongoTestServer.dropDatabase(database));
+          data,
+          MongoServers.start(data, MongoTestServer.uri(), database),
+          () -> MongoTestServer.dropDatabase(database));
+    }
+
+    static Fixture onShardedMongo() {
+      ClusterClient cluster = ClusterClient.shared();
+      String database = "test_" + UUID.randomUUID();
+      Path data = folder();
+      return new Fixture(
+          data,
+          MongoServers.start(data, cluster.uri(), database),
+          cluster.database(database)::drop);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
+import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import java.time.Duration;
 import java.util.List;
@@ -65,18 +66,44 @@ public final class Catalog {
 
   /** Creates a table with its collection, or returns the table that already has the ID. */
   public StoredTable create(NewTable request, Call<?> call) {
+    if (!database.isSharded()) {
+      return create(request, TableRecord.newCollectionName(request.id()), call);
+    }
+    // Checks first, so that a request that must fail creates no collection.
+    return database
+        .read(true, call.deadline(), view -> findOrRequireFree(view, request))
+        .map(TableRecord::table)
+        .orElseGet(
+            () ->
+                create(
+                    request,
+                    new Reservations(database).reserve(request.id(), call.deadline()),
+                    call));
+  }
+
+  private StoredTable create(NewTable request, String collection, Call<?> call) {
+    TableRecord record =
+        TableRecord.created(request, collection, Fence.stripesFor(database.shards()));
     return database
         .transact(
             call,
             transaction ->
-                find(transaction, request.id()).orElseGet(() -> insert(transaction, request)))
+                findOrRequireFree(transaction, request)
+                    .orElseGet(() -> insert(transaction, record)))
         .table();
   }
 
-  private static TableRecord insert(Transaction transaction, NewTable request) {
+  /**
+   * Returns the table that has the request's ID. If there is none, checks that it may be created.
+   */
+  private static Optional<TableRecord> findOrRequireFree(DocumentReader reader, NewTable request) {
+    Optional<TableRecord> created = find(reader, request.id());
+    if (created.isPresent()) {
+      return created;
+    }
     String nameId = nameId(request.account(), request.name());
     Map<String, BsonDocument> existing =
-        transaction.findByIds(CATALOG, List.of(nameId, deletedTableId(request.id())));
+        reader.findByIds(CATALOG, List.of(nameId, deletedTableId(request.id())));
     if (existing.containsKey(nameId)) {
       throw new TableInUseException("Table already exists: " + request.name());
     }
@@ -86,10 +113,17 @@ public final class Catalog {
       throw new TableInUseException(
           "Table " + request.name() + " was deleted after this request was made.");
     }
-    TableRecord record = TableRecord.created(request);
-    transaction.insert(
-        CATALOG,
-        List.of(record.encode(), document("_id", nameId, "table", request.id().toString())));
+    return Optional.empty();
+  }
+
+  private static TableRecord insert(Transaction transaction, TableRecord record) {
+    StoredTable table = record.table();
+    if (ShardKey.isUsedBy(record.collection())) {
+      Reservations.claim(transaction, table.id(), record.collection());
+    }
+    BsonDocument name =
+        document("_id", nameId(table.account(), table.name()), "table", table.id().toString());
+    transaction.insert(CATALOG, List.of(record.encode(), name));
     Fence.create(transaction, record);
     return record;
   }

@@ -16,27 +16,50 @@ import org.bson.BsonDocument;
  *
  * <p>A reader fetches {@link #READ_ID} together with its entries. A writing transaction updates one
  * of several stripes, and a definition change updates them all. The two therefore conflict, while
- * writers rarely conflict with each other.
+ * writers rarely conflict with each other. A sharded table has more documents of both kinds, so
+ * that each shard holds some.
  */
 public final class Fence {
   /** The ID of the document that readers check. Fence IDs sort before all entries. */
   public static final String READ_ID = "!fence";
 
-  private static final int STRIPES = 64;
-  private static final List<String> IDS =
-      Stream.concat(
-              IntStream.range(0, STRIPES).mapToObj(stripe -> READ_ID + stripe), Stream.of(READ_ID))
-          .toList();
+  /** The number of stripes for each replica set. */
+  static final int STRIPES = 64;
+
+  /** The stripes that every table has. */
+  static final List<String> COMMON_STRIPES = stripeIds(STRIPES).toList();
+
+  /** A table of a smaller cluster gets the stripes for this many shards, so that it can grow. */
+  private static final int MIN_SHARDS = 4;
+
+  private static final int STRIPES_PER_READ_ID = 4;
 
   /** How long writers yield to a definition change that never commits. */
   private static final long PAUSE_MILLIS = 2_000;
 
   private Fence() {}
 
-  /**
-   * Returns whether the {@link #READ_ID} document, which is null if missing, has the record's
-   * revision.
-   */
+  /** Returns the number of stripes for a new table. A replica set has 0 shards. */
+  static int stripesFor(int shards) {
+    return shards == 0 ? STRIPES : STRIPES * Math.max(MIN_SHARDS, shards);
+  }
+
+  static Stream<String> stripeIds(int stripes) {
+    return IntStream.range(0, stripes).mapToObj(stripe -> READ_ID + stripe);
+  }
+
+  /** Returns {@link #READ_ID} and its copies. */
+  static Stream<String> readIds(int stripes) {
+    int copies = stripes > STRIPES ? stripes / STRIPES_PER_READ_ID : 0;
+    return Stream.concat(
+        Stream.of(READ_ID), IntStream.range(0, copies).mapToObj(copy -> READ_ID + "-read" + copy));
+  }
+
+  private static List<String> ids(TableRecord record) {
+    return Stream.concat(stripeIds(record.stripes()), readIds(record.stripes())).toList();
+  }
+
+  /** Returns whether a fence document, which is null if missing, has the record's revision. */
   public static boolean matches(BsonDocument fence, TableRecord record) {
     return fence != null && fence.getNumber("revision").longValue() == record.table().revision();
   }
@@ -56,11 +79,11 @@ public final class Fence {
   }
 
   /** Returns a writer's update statement. It matches one document if the writer may proceed. */
-  static BsonDocument pass(TableRecord record, int sequence) {
+  static BsonDocument pass(TableRecord record, String stripe) {
     BsonDocument filter =
         document(
             "_id",
-            IDS.get(Math.floorMod(sequence, STRIPES)),
+            stripe,
             "revision",
             record.table().revision(),
             "$expr",
@@ -77,7 +100,7 @@ public final class Fence {
     BsonDocument pause =
         document("$set", document("pausedUntil", document("$add", List.of("$$NOW", PAUSE_MILLIS))));
     BsonDocument filter =
-        document("_id", document("$in", IDS), "revision", record.table().revision());
+        document("_id", document("$in", ids(record)), "revision", record.table().revision());
     database.write(
         document(
             "update",
@@ -87,11 +110,11 @@ public final class Fence {
         deadline);
   }
 
-  /** Creates a new table's collection and fence. */
+  /** Creates a new table's fence, and its collection unless that is sharded. */
   static void create(Transaction transaction, TableRecord record) {
     transaction.insert(
         record.collection(),
-        IDS.stream()
+        ids(record).stream()
             .map(id -> document("_id", id, "revision", record.table().revision()))
             .toList());
   }
@@ -101,11 +124,12 @@ public final class Fence {
    * old record's revision.
    */
   static boolean advance(Transaction transaction, TableRecord old, long revision) {
-    BsonDocument filter = document("_id", document("$in", IDS), "revision", old.table().revision());
+    BsonDocument filter =
+        document("_id", document("$in", ids(old)), "revision", old.table().revision());
     BsonDocument change =
         document("$set", document("revision", revision), "$unset", document("pausedUntil", 1));
     return transaction.update(
             old.collection(), List.of(document("q", filter, "u", change, "multi", true)))
-        == IDS.size();
+        == ids(old).size();
   }
 }

@@ -4,20 +4,19 @@ import com.mongodb.MongoException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Transaction;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
 /**
@@ -29,6 +28,7 @@ public final class FencedTables {
   private static final int MAX_CACHED = 10_000;
 
   private final Database database;
+  private final Placements placements;
   private final Map<TableId, TableRecord> cache = new ConcurrentHashMap<>();
 
   /** Chooses stripes. The random start keeps servers from choosing the same ones. */
@@ -36,6 +36,24 @@ public final class FencedTables {
 
   public FencedTables(Database database) {
     this.database = database;
+    placements = new Placements(database);
+  }
+
+  /**
+   * Returns the name of the shard that probably holds all the keys, or the empty string. Calls that
+   * have the same result should share a group. Does not block.
+   */
+  public String commonShard(Stream<ReadKey> keys) {
+    return database.isSharded()
+        ? keys.map(this::shardOf)
+            .reduce((a, b) -> a.equals(b) ? a : Placement.ANY_SHARD)
+            .orElse(Placement.ANY_SHARD)
+        : Placement.ANY_SHARD;
+  }
+
+  private String shardOf(ReadKey key) {
+    TableRecord record = cache.get(key.table());
+    return record == null ? Placement.ANY_SHARD : placements.of(record).shardOf(key);
   }
 
   /**
@@ -68,42 +86,44 @@ public final class FencedTables {
             });
     if (cache.size() >= MAX_CACHED) {
       cache.clear();
+      placements.clear();
     }
     cache.put(table.table(), current);
     return current;
   }
 
-  /**
-   * Checks the fence at a reader's instant. On a mismatch the read restarts, and {@link #resolve}
-   * then reports the reason.
-   */
-  public void check(DocumentReader reader, TableRecord record) {
-    if (!Fence.holds(reader, record)) {
-      throw invalidate(record);
-    }
+  /** Returns the ID of a fence document for a reader of the given document, which may be null. */
+  public String fenceNear(TableRecord record, String id) {
+    return placements.of(record).readFenceNear(id);
   }
 
-  /** Like {@link #check}, but fetches documents in the same round trip. */
-  public Map<String, BsonDocument> find(
-      DocumentReader reader, TableRecord record, Collection<String> ids) {
-    Set<String> withFence = new HashSet<>(ids);
-    withFence.add(Fence.READ_ID);
-    Map<String, BsonDocument> found = reader.findByIds(record.collection(), withFence);
-    if (!Fence.matches(found.get(Fence.READ_ID), record)) {
+  /**
+   * Checks a fence document at a reader's instant. On a mismatch the read restarts, and {@link
+   * #resolve} then reports the reason.
+   */
+  public void check(DocumentReader reader, TableRecord record, String fenceId) {
+    check(reader.findById(record.collection(), fenceId).orElse(null), record);
+  }
+
+  /** Checks a fence document that was read together with entries, and is null if missing. */
+  public void check(BsonDocument fence, TableRecord record) {
+    if (!Fence.matches(fence, record)) {
       throw invalidate(record);
     }
-    return found;
   }
 
   /**
    * Passes the fence as a writer, or restarts the transaction.
    *
+   * @param near the ID of a document that the transaction writes, or null
    * @param statements updates to run in the same round trip; each must match or insert exactly one
    *     document
    */
-  public void update(Transaction transaction, TableRecord record, List<BsonDocument> statements) {
+  public void update(
+      Transaction transaction, TableRecord record, String near, List<BsonDocument> statements) {
     List<BsonDocument> withFence = new ArrayList<>();
-    withFence.add(Fence.pass(record, sequence.getAndIncrement()));
+    withFence.add(
+        Fence.pass(record, placements.of(record).stripeNear(near, sequence.getAndIncrement())));
     withFence.addAll(statements);
     if (transaction.update(record.collection(), withFence) != withFence.size()) {
       throw invalidate(record);

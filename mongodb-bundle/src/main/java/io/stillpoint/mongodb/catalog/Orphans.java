@@ -51,14 +51,15 @@ public final class Orphans {
   }
 
   /**
-   * A collection is created atomically with its record, so a later read of the catalog sees the
-   * record of every listed collection.
+   * A collection is created atomically with its record or after its reservation, so a later read of
+   * the catalog sees one of them for every listed collection.
    */
   private Set<String> names(Deadline deadline) {
     Set<String> names = new TreeSet<>(database.collections(deadline));
     names.removeIf(TableRecord.COLLECTION_NAME.asMatchPredicate().negate());
     ReadView later = ReadView.at(database, database.readBarrier(deadline), deadline);
     Catalog.list(later).forEach(record -> names.remove(record.collection()));
+    Reservations.list(later).forEach(reservation -> names.remove(reservation.collection()));
     // Omit tables whose deletion completed between the two reads.
     names.retainAll(Set.copyOf(database.collections(deadline)));
     return names;

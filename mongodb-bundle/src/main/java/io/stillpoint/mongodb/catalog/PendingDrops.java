@@ -5,6 +5,7 @@ import static io.stillpoint.mongodb.database.Documents.document;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Documents;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.mongodb.entry.EntryDocuments;
@@ -15,11 +16,12 @@ import io.stillpoint.support.drop.DropQueue.PendingDrop;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
 /**
- * Removes the data of deleted tables and removed spaces. The catalog records the work until it is
- * done, so any server can resume it after a crash (DROP-3). Thread-safe.
+ * Removes the data of deleted tables, removed spaces and abandoned creations. The catalog records
+ * the work until it is done, so any server can resume it after a crash (DROP-3). Thread-safe.
  */
 public final class PendingDrops implements DropQueue {
   private static final int ENTRIES_PER_TRANSACTION = 500;
@@ -38,14 +40,21 @@ public final class PendingDrops implements DropQueue {
 
   @Override
   public List<PendingDrop> pendingDrops(Deadline deadline) {
-    List<TableRecord> records =
-        database.calls().run(deadline, call -> database.read(false, deadline, Catalog::list));
-    return records.stream()
-        .filter(record -> record.isDeleting() || !record.removedSpaces().isEmpty())
-        .map(
-            record ->
-                new PendingDrop(record.table().id(), record.dropAt() - System.currentTimeMillis()))
+    return database.calls().run(deadline, call -> database.read(false, deadline, this::list));
+  }
+
+  private List<PendingDrop> list(DocumentReader reader) {
+    return Stream.concat(
+            Catalog.list(reader).stream()
+                .filter(record -> record.isDeleting() || !record.removedSpaces().isEmpty())
+                .map(record -> pending(record.table().id(), record.dropAt())),
+            Reservations.list(reader).stream()
+                .map(reservation -> pending(reservation.table(), reservation.dropAt())))
         .toList();
+  }
+
+  private static PendingDrop pending(TableId table, long dropAt) {
+    return new PendingDrop(table, dropAt - System.currentTimeMillis());
   }
 
   @Override
@@ -55,6 +64,7 @@ public final class PendingDrops implements DropQueue {
         .run(
             deadline,
             call -> {
+              new Reservations(database).dropIfExpired(table, deadline);
               Deadline slice = Deadline.after(TIME_SLICE);
               while (!slice.hasPassed() && !call.hasFailed()) {
                 TableRecord record =
@@ -95,7 +105,7 @@ public final class PendingDrops implements DropQueue {
       return false;
     }
     int space = Collections.min(record.removedSpaces());
-    tables.update(transaction, record, List.of());
+    tables.update(transaction, record, null, List.of());
     List<BsonDocument> found =
         transaction
             .query(

@@ -19,27 +19,31 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 
 /**
  * A table's document in the catalog collection.
  *
  * @param collection holds the table's entries and fence. The name has a random suffix, so a delayed
  *     drop cannot hit a later table with the same ID
+ * @param stripes the number of fence documents for writers
  * @param removedSpaces the spaces that were removed but may still have entries
  * @param dropAt when the removed data may be dropped, in milliseconds since the epoch
  */
 public record TableRecord(
-    StoredTable table, String collection, Set<Integer> removedSpaces, long dropAt) {
+    StoredTable table, String collection, int stripes, Set<Integer> removedSpaces, long dropAt) {
   /** Matches the names that this backend gives to table collections. */
-  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}");
+  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}(_s)?");
 
-  static TableRecord created(NewTable request) {
-    String collection =
-        "t_"
-            + request.id().toString().replace("-", "")
-            + "_"
-            + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits());
-    return new TableRecord(StoredTable.created(request), collection, Set.of(), 0);
+  static String newCollectionName(TableId table) {
+    return "t_"
+        + table.toString().replace("-", "")
+        + "_"
+        + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits());
+  }
+
+  static TableRecord created(NewTable request, String collection, int stripes) {
+    return new TableRecord(StoredTable.created(request), collection, stripes, Set.of(), 0);
   }
 
   /** Returns the record for a new definition, scheduling the spaces that it lacks for removal. */
@@ -52,7 +56,7 @@ public record TableRecord(
     removed.addAll(table.spaces());
     removed.removeAll(changed.spaces());
     return new TableRecord(
-        changed, collection, removed, System.currentTimeMillis() + dropDelay.toMillis());
+        changed, collection, stripes, removed, System.currentTimeMillis() + dropDelay.toMillis());
   }
 
   public boolean isDeleting() {
@@ -90,6 +94,8 @@ public record TableRecord(
         table.document().array(),
         "collection",
         collection,
+        "stripes",
+        stripes,
         "removedSpaces",
         removedSpaces,
         "dropAt",
@@ -109,6 +115,7 @@ public record TableRecord(
     return new TableRecord(
         table,
         stored.getString("collection").getValue(),
+        stored.getNumber("stripes", new BsonInt32(Fence.STRIPES)).intValue(),
         integers(stored.getArray("removedSpaces")),
         stored.getNumber("dropAt").longValue());
   }

@@ -44,6 +44,10 @@ public record Address(
       throw new IllegalArgumentException(
           "uri names an unsupported compressor: use compressors=zlib");
     }
+    if (Boolean.TRUE.equals(parseOffline(uri).isLoadBalanced())) {
+      throw new IllegalArgumentException(
+          "uri must not name a load balancer: list the mongos routers instead");
+    }
     if (database.isEmpty()) {
       throw new IllegalArgumentException(
           "database is missing: add the line database=NAME, even if uri names a database");

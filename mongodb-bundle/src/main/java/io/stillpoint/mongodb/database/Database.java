@@ -4,6 +4,7 @@ import static io.stillpoint.mongodb.database.Documents.document;
 
 import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoException;
+import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -29,8 +30,8 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /**
- * A client for one database of a replica set. Every command goes to the primary and states its own
- * read or write concern, so options in the URI cannot weaken them (MONGO-1).
+ * A client for one database of a replica set or sharded cluster. Every command goes to the primary
+ * and states its own read or write concern, so options in the URI cannot weaken them (MONGO-1).
  *
  * <p>Thread-safe. Methods with a deadline block and throw the driver's exceptions: use them inside
  * {@link #calls}.
@@ -42,6 +43,8 @@ public final class Database implements AutoCloseable {
   private static final Backoff RETRY_BACKOFF =
       new Backoff(Duration.ofMillis(2), Duration.ofMillis(40));
 
+  private static final int READ_TIMEOUT_SECONDS = 60;
+
   private final Address address;
   private final StepListener steps;
   private final MongoClient client;
@@ -49,6 +52,8 @@ public final class Database implements AutoCloseable {
   private final MongoDatabase admin;
   private final CallExecutor calls;
   private final LongAdder retries = new LongAdder();
+  private final RouterSelector routers = new RouterSelector();
+  private volatile int shards;
 
   /**
    * Creates a client without waiting for a connection. The caller must close it.
@@ -65,6 +70,9 @@ public final class Database implements AutoCloseable {
                 .clientSettings()
                 .applicationName(applicationName())
                 .readPreference(ReadPreference.primary())
+                .applyToClusterSettings(cluster -> cluster.serverSelector(routers))
+                .applyToSocketSettings(
+                    socket -> socket.readTimeout(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .build());
     data = client.getDatabase(address.database());
     admin = client.getDatabase("admin");
@@ -80,6 +88,24 @@ public final class Database implements AutoCloseable {
 
   public CallExecutor calls() {
     return calls;
+  }
+
+  /** Returns the number of shards at the last health check, or 0 for a replica set. */
+  public int shards() {
+    return shards;
+  }
+
+  void setShards(int count) {
+    shards = count;
+  }
+
+  public boolean isSharded() {
+    return shards > 0;
+  }
+
+  /** Returns a collection's name within the cluster. */
+  public String namespace(String collection) {
+    return address.database() + "." + collection;
   }
 
   /** Returns the number of retries after write conflicts, elections and lost connections. */
@@ -104,6 +130,40 @@ public final class Database implements AutoCloseable {
   /** Runs a command on the {@code admin} database. The session may be null. */
   BsonDocument runAdmin(ClientSession session, BsonDocument command, Deadline deadline) {
     return send(admin, session, command, deadline);
+  }
+
+  /**
+   * Continues a cursor. MongoDB rejects the time limit that a deadline would add to this command,
+   * so the query's own limit and the socket's timeout bound it.
+   */
+  BsonDocument getMore(ClientSession session, BsonDocument command) {
+    boolean limitedByUri = data.getTimeout(TimeUnit.SECONDS) != null;
+    try {
+      return (limitedByUri ? data.withTimeout(0, TimeUnit.SECONDS) : data)
+          .runCommand(session, command, BsonDocument.class);
+    } catch (MongoException e) {
+      throw e.getCode() == MongoErrors.CURSOR_NOT_FOUND
+          ? Transaction.restart("a router or shard lost the query's cursor")
+          : e;
+    }
+  }
+
+  /** Reads documents of a sharded cluster's own metadata. */
+  public List<BsonDocument> findInConfig(
+      String collection, BsonDocument filter, Deadline deadline) {
+    return withDeadline(client.getDatabase("config"), deadline)
+        .withReadConcern(ReadConcern.LOCAL)
+        .getCollection(collection, BsonDocument.class)
+        .find(filter)
+        .into(new ArrayList<>());
+  }
+
+  /** Creates a collection with a chunk on each shard, unless it exists. */
+  public void shard(String collection, Deadline deadline) {
+    BsonDocument command =
+        document(
+            "shardCollection", namespace(collection), "key", document(ShardKey.FIELD, "hashed"));
+    retry(deadline, MongoErrors::isTemporary, () -> runAdmin(null, command, deadline));
   }
 
   /** Runs an idempotent write command outside any transaction, retrying until it is durable. */
@@ -194,6 +254,9 @@ public final class Database implements AutoCloseable {
         deadline,
         MongoErrors::isRestartable,
         () -> {
+          if (consistent && isSharded()) {
+            return reads.apply(ReadView.afterShardBarriers(this, deadline));
+          }
           BsonTimestamp after = consistent && canFailOver() ? readBarrier(deadline) : null;
           return reads.apply(new ReadView(this, after, null, deadline));
         });
@@ -206,20 +269,17 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Returns a majority-committed cluster time that follows every earlier write. Without it, a
-   * deposed or newly elected primary could serve an outdated snapshot. A linearizable read
-   * replicates a no-op to a majority before it responds.
+   * Returns a majority-committed cluster time that follows every earlier write to the catalog's
+   * replica set. Without it, a deposed or newly elected primary could serve an outdated snapshot. A
+   * linearizable read replicates a no-op to a majority before it responds.
    */
   public BsonTimestamp readBarrier(Deadline deadline) {
-    return run(
-            document(
-                "find",
-                CATALOG,
-                "filter",
-                document("_id", ""),
-                "readConcern",
-                document("level", "linearizable")),
-            deadline)
+    return readBarrier(document("find", CATALOG, "filter", document("_id", "")), deadline);
+  }
+
+  /** Like {@link #readBarrier(Deadline)}, but for the shards that a find command asks. */
+  BsonTimestamp readBarrier(BsonDocument find, Deadline deadline) {
+    return run(find.append("readConcern", document("level", "linearizable")), deadline)
         .getTimestamp("operationTime");
   }
 
@@ -243,16 +303,23 @@ public final class Database implements AutoCloseable {
     return retry(
         deadline,
         MongoErrors::isRestartable,
-        () -> {
-          try (ClientSession session =
-                  client.startSession(
-                      ClientSessionOptions.builder().causallyConsistent(false).build());
-              Transaction transaction = new Transaction(this, session, deadline)) {
-            T result = body.apply(transaction);
-            transaction.commit();
-            return result;
-          }
-        });
+        () ->
+            inSession(
+                session -> {
+                  try (Transaction transaction = new Transaction(this, session, deadline)) {
+                    T result = body.apply(transaction);
+                    transaction.commit();
+                    return result;
+                  }
+                }));
+  }
+
+  /** Runs work in a session of its own, and through one router. */
+  <T> T inSession(Function<ClientSession, T> work) {
+    try (ClientSession session =
+        client.startSession(ClientSessionOptions.builder().causallyConsistent(false).build())) {
+      return routers.pin(() -> work.apply(session));
+    }
   }
 
   /** Lists the collections, including any whose creation is not yet durable. */

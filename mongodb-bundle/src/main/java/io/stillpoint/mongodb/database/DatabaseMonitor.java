@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,10 +25,20 @@ import org.bson.BsonString;
 public final class DatabaseMonitor {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** For the several commands that follow the first response, some of which ask every shard. */
+  private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(30);
+
   /** MongoDB 5.0, the first version with snapshot reads outside transactions. */
   private static final int MIN_WIRE_VERSION = 13;
 
+  /** MongoDB 8.0, the only version on which sharded tables are tested. */
+  private static final int MIN_SHARDED_WIRE_VERSION = 25;
+
   private static final int LAYOUT_VERSION = 1;
+
+  /** Marks a database that may have sharded tables, of which one replica set has only a part. */
+  private static final int SHARDED_LAYOUT_VERSION = 2;
+
   private static final String HISTORY_WINDOW = "minSnapshotHistoryWindowInSeconds";
 
   private final Database database;
@@ -48,12 +59,22 @@ public final class DatabaseMonitor {
    * @throws UnsupportedException if the deployment or the stored layout is not supported
    */
   public Optional<Duration> initialize(Optional<String> creationRefusal) {
+    BsonDocument hello =
+        database
+            .calls()
+            .run(
+                Deadline.after(TIMEOUT),
+                call -> database.runAdmin(null, document("hello", 1), call.deadline()));
     return database
         .calls()
         .run(
-            Deadline.after(TIMEOUT),
+            Deadline.after(SETUP_TIMEOUT),
             call -> {
-              requireReplicaSet(database.runAdmin(null, document("hello", 1), call.deadline()));
+              if (new BsonString("isdbgrid").equals(hello.get("msg"))) {
+                requireCluster(hello, call.deadline());
+              } else {
+                requireReplicaSet(hello);
+              }
               if (creationRefusal.isPresent()
                   && !database.collections(call.deadline()).contains(Database.CATALOG)) {
                 throw new UnsupportedException(creationRefusal.get());
@@ -63,10 +84,25 @@ public final class DatabaseMonitor {
             });
   }
 
-  private void requireReplicaSet(BsonDocument hello) {
-    if (new BsonString("isdbgrid").equals(hello.get("msg"))) {
-      throw unsupported("it is a sharded cluster. Set uri to a replica set that is not a shard.");
+  private void requireCluster(BsonDocument hello, Deadline deadline) {
+    if (hello.getNumber("maxWireVersion").intValue() < MIN_SHARDED_WIRE_VERSION) {
+      throw unsupported("it is a sharded cluster older than 8.0. Upgrade MongoDB.");
     }
+    countShards(deadline);
+    // Asks every shard, so that the instance does not serve until its first health check fails.
+    reaper.poll(deadline);
+  }
+
+  private void countShards(Deadline deadline) {
+    int count =
+        database.runAdmin(null, document("listShards", 1), deadline).getArray("shards").size();
+    if (count == 0) {
+      throw unsupported("the cluster has no shards. Add one with sh.addShard().");
+    }
+    database.setShards(count);
+  }
+
+  private void requireReplicaSet(BsonDocument hello) {
     if (!hello.containsKey("setName")) {
       throw unsupported(
           "the server is not a replica set member. Start mongod with --replSet and run rs.initiate(); one member is enough.");
@@ -82,8 +118,18 @@ public final class DatabaseMonitor {
             .putIfAbsent("layout", new BsonInt32(LAYOUT_VERSION), deadline)
             .asNumber()
             .intValue();
-    if (version != LAYOUT_VERSION) {
+    if (version != LAYOUT_VERSION && version != SHARDED_LAYOUT_VERSION) {
       throw unsupported("it has layout version " + version + ". Install a newer mongodb bundle.");
+    }
+    if (database.isSharded()) {
+      // Has no effect, except that it fails if the user could not create tables later.
+      database.runAdmin(null, document("enableSharding", address.database()), deadline);
+      BsonDocument layout =
+          Transaction.upsert(document("_id", "layout", "value", SHARDED_LAYOUT_VERSION));
+      database.write(document("update", Database.CATALOG, "updates", List.of(layout)), deadline);
+    } else if (version == SHARDED_LAYOUT_VERSION) {
+      throw unsupported(
+          "it belongs to a sharded cluster. Set uri to that cluster's mongos routers.");
     }
   }
 
@@ -103,8 +149,8 @@ public final class DatabaseMonitor {
   }
 
   /**
-   * Contacts the primary and rolls back abandoned transactions. Throws a {@code StorageException}
-   * if the primary is unavailable.
+   * Contacts the primary of each shard and rolls back abandoned transactions. Throws a {@code
+   * StorageException} if one is unavailable.
    */
   public void poll() {
     DriverBuffers.prune();
@@ -118,6 +164,9 @@ public final class DatabaseMonitor {
                     MongoErrors::isTemporary,
                     () -> {
                       reaper.poll(call.deadline());
+                      if (database.isSharded()) {
+                        countShards(call.deadline());
+                      }
                       return null;
                     }));
   }
@@ -141,7 +190,8 @@ public final class DatabaseMonitor {
           + address.location()
           + " was denied ("
           + MongoErrors.describe(failure)
-          + "). Check user, password and authDatabase; the user needs the readWrite role.";
+          + "). Check user, password and authDatabase; the user needs the readWrite role"
+          + (hasRouter() ? ", and the roles enableSharding and clusterMonitor on admin." : ".");
     }
     if (!isOutage(failure)) {
       return failure.getMessage();
@@ -151,11 +201,24 @@ public final class DatabaseMonitor {
             .map(DatabaseMonitor::describe)
             .sorted()
             .collect(Collectors.joining("; "));
+    if (database.isSharded() || hasRouter()) {
+      return "Cannot reach a router, the config servers and a primary of every shard of "
+          + address.location()
+          + " ("
+          + members
+          + "; "
+          + MongoErrors.describe(failure)
+          + "). Check sh.status(), and rs.status() on each shard.";
+    }
     return "Cannot reach a writable primary of "
         + address.location()
         + " ("
         + (members.isEmpty() ? "no host is a member of the replica set" : members)
         + "). Check the hosts and replicaSet in uri, the TLS settings and rs.status().";
+  }
+
+  private boolean hasRouter() {
+    return database.members().stream().anyMatch(ServerDescription::isShardRouter);
   }
 
   private static String describe(ServerDescription member) {

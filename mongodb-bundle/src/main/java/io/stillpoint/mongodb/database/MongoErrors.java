@@ -21,10 +21,11 @@ public final class MongoErrors {
   public static final int NAMESPACE_NOT_FOUND = 26;
   public static final int WRITE_CONFLICT = 112;
   public static final int DUPLICATE_KEY = 11000;
+  static final int CURSOR_NOT_FOUND = 43;
   static final int NO_SUCH_TRANSACTION = 251;
 
-  /** SnapshotTooOld and SnapshotUnavailable. */
-  private static final Set<Integer> SNAPSHOT_EXPIRED = Set.of(239, 246);
+  /** SnapshotTooOld, SnapshotUnavailable and StaleChunkHistory. */
+  private static final Set<Integer> SNAPSHOT_EXPIRED = Set.of(239, 246, 250);
 
   /** TransactionTooLarge, TransactionTooLargeForCache and BSONObjectTooLarge. */
   private static final Set<Integer> TOO_LARGE = Set.of(257, 388, 10334);
@@ -55,6 +56,24 @@ public final class MongoErrors {
           13435, // NotPrimaryNoSecondaryOk
           13436); // NotPrimaryOrSecondary
 
+  /** What a router reports while chunks move, shards change or a shard is unreachable. */
+  private static final Set<Integer> ROUTING =
+      Set.of(
+          46, // LockBusy
+          70, // ShardNotFound
+          90, // CallbackCanceled
+          117, // ConflictingOperationInProgress
+          133, // FailedToSatisfyReadPreference
+          150, // StaleEpoch
+          202, // NetworkInterfaceExceededTimeLimit
+          249, // StaleDbVersion
+          267, // PreparedTransactionInProgress
+          272, // MigrationConflict
+          343, // ShardCannotRefreshDueToLocksHeld
+          384, // ConnectionError
+          402, // PooledConnectionAcquisitionExceededTimeLimit
+          13388); // StaleConfig
+
   /** OutOfDiskSpace and UserWritesBlocked. */
   private static final Set<Integer> NOT_WRITABLE = Set.of(14031, 371);
 
@@ -66,6 +85,7 @@ public final class MongoErrors {
         || (e instanceof MongoClientException && !(e instanceof MongoSecurityException))
         || e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
         || TEMPORARY.contains(e.getCode())
+        || ROUTING.contains(e.getCode())
         || (e.getCause() instanceof MongoException cause && isTemporary(cause));
   }
 

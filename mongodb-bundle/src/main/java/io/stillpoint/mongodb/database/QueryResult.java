@@ -1,11 +1,12 @@
 package io.stillpoint.mongodb.database;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * The first batch of a find or aggregate command.
+ * The first documents of a find or aggregate command.
  *
  * @param cursorId nonzero if the server has more documents. A reply holds at most 16 MiB, so a
  *     batch that is shorter than requested is not necessarily the last
@@ -17,6 +18,14 @@ public record QueryResult(List<BsonDocument> documents, long cursorId) {
     return new QueryResult(
         cursor.getArray("firstBatch").stream().map(BsonValue::asDocument).toList(),
         cursor.getNumber("id").longValue());
+  }
+
+  /** Appends the reply to a {@code getMore} command. */
+  QueryResult followedBy(BsonDocument reply) {
+    BsonDocument cursor = reply.getDocument("cursor");
+    List<BsonDocument> all = new ArrayList<>(documents);
+    cursor.getArray("nextBatch").forEach(each -> all.add(each.asDocument()));
+    return new QueryResult(all, cursor.getNumber("id").longValue());
   }
 
   public boolean isTruncated() {

@@ -2,20 +2,26 @@ package io.stillpoint.mongodb.database;
 
 import static io.stillpoint.mongodb.database.Documents.document;
 
+import com.mongodb.client.ClientSession;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 
 /**
  * Reads at one cluster time, which the first read chooses. A view holds nothing on the server and
  * needs no closing. It is usable until MongoDB discards the history of that time. Not thread-safe.
  */
 public final class ReadView implements DocumentReader {
+  private static final int MIN_SHARD_BATCH = 4;
+
   private final Database database;
-  private final BsonTimestamp earliest;
   private final Deadline deadline;
+  private boolean needsShardBarriers;
+  private BsonTimestamp earliest;
   private BsonTimestamp time;
 
   /**
@@ -36,33 +42,97 @@ public final class ReadView implements DocumentReader {
     return new ReadView(database, null, time, deadline);
   }
 
+  /** Returns a view whose time follows all earlier writes to the shards that it reads. */
+  static ReadView afterShardBarriers(Database database, Deadline deadline) {
+    ReadView view = new ReadView(database, null, null, deadline);
+    view.needsShardBarriers = true;
+    return view;
+  }
+
   /** Returns the cluster time, or null before the first read. */
   public BsonTimestamp time() {
     return time;
   }
 
+  /**
+   * Makes a consistent view of a sharded cluster follow the earlier writes to everything that it
+   * will read. Call this before the first read, unless that read asks all the shards that later
+   * ones do. Has no effect on other views.
+   *
+   * @param reads issues the same queries as the later reads, and finds no documents
+   */
+  public void prepare(Consumer<DocumentReader> reads) {
+    if (needsShardBarriers) {
+      reads.accept(this::passBarrier);
+    }
+  }
+
+  /**
+   * Runs a query as a linearizable read. That fails on a deposed primary, and waits for a
+   * cross-shard commit that has reached the documents of other shards but not yet these.
+   */
+  private QueryResult passBarrier(BsonDocument query) {
+    BsonDocument barrier = query.clone();
+    barrier.putAll(document("projection", document("_id", 1), "singleBatch", true));
+    if (!ShardKey.routeQuery(barrier)) {
+      // The latest time of all shards already follows every commit.
+      barrier.putAll(document("limit", 1));
+    }
+    BsonTimestamp passed = database.readBarrier(barrier, deadline);
+    if (earliest == null || passed.compareTo(earliest) > 0) {
+      earliest = passed;
+    }
+    return new QueryResult(List.of(), 0);
+  }
+
   @Override
   public QueryResult query(BsonDocument command) {
+    if (needsShardBarriers && earliest == null) {
+      passBarrier(command);
+    }
     BsonDocument concern = document("level", "snapshot");
     if (time != null) {
       concern.put("atClusterTime", time);
     } else if (earliest != null) {
       concern.put("afterClusterTime", earliest);
     }
-    BsonDocument reply = database.run(command.append("readConcern", concern), deadline);
+    command.put("readConcern", concern);
+    return database.inSession(session -> fetch(session, command));
+  }
+
+  private QueryResult fetch(ClientSession session, BsonDocument command) {
+    BsonValue collection = command.get("find");
+    boolean merged = !ShardKey.routeQuery(command) && command.containsKey("limit");
+    if (merged) {
+      // Each shard sends whole batches, so with one batch the work would grow with their number.
+      long share = command.getNumber("limit").longValue() / (2L * database.shards());
+      command.putAll(document("batchSize", share + MIN_SHARD_BATCH));
+    }
+    QueryResult result = find(session, command);
+    if (merged && result.isTruncated()) {
+      result =
+          result.followedBy(
+              database.getMore(
+                  session, document("getMore", result.cursorId(), "collection", collection)));
+    }
+    if (result.isTruncated()) {
+      // Callers resume after the last ID. Unlike a cursor, that survives a failover.
+      database.run(
+          session,
+          document("killCursors", collection, "cursors", List.of(result.cursorId())),
+          deadline);
+    }
+    return result;
+  }
+
+  private QueryResult find(ClientSession session, BsonDocument command) {
+    BsonDocument reply = database.run(session, command, deadline);
     time = reply.getDocument("cursor").getTimestamp("atClusterTime", time);
     QueryResult result = QueryResult.of(reply);
     // A query on a missing collection reports no time, and no documents either.
     if (time == null && !result.documents().isEmpty()) {
       throw new UnsupportedException(
           "The mongodb backend needs read concern 'snapshot', but the server reported no snapshot time. Use a MongoDB replica set.");
-    }
-
-    if (result.isTruncated()) {
-      // Callers resume after the last ID. Unlike a cursor, that survives a failover.
-      database.run(
-          document("killCursors", command.get("find"), "cursors", List.of(result.cursorId())),
-          deadline);
     }
     return result;
   }

@@ -10,9 +10,11 @@ import io.stillpoint.api.storage.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonValue;
 
 /**
  * One attempt at a multi-document transaction. It has snapshot isolation: it conflicts with another
@@ -32,6 +34,9 @@ public final class Transaction implements DocumentReader, AutoCloseable {
   private final List<Call<?>> calls = new ArrayList<>();
   private boolean open;
   private int commitAttempts;
+
+  /** Tells another router which shard knows the outcome. Null on a replica set. */
+  private BsonValue recoveryToken;
 
   Transaction(Database database, ClientSession session, Deadline deadline) {
     this.database = database;
@@ -55,6 +60,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
 
   @Override
   public QueryResult query(BsonDocument command) {
+    ShardKey.routeQuery(command);
     return QueryResult.of(run(command));
   }
 
@@ -62,7 +68,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
    * Inserts documents, creating the collection if necessary. A duplicate ID ends the transaction.
    */
   public void insert(String collection, List<BsonDocument> documents) {
-    run(document("insert", collection, "documents", documents));
+    write("insert", collection, "documents", documents, ShardKey::addTo);
   }
 
   /**
@@ -70,7 +76,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
    * inserted.
    */
   public int update(String collection, List<BsonDocument> statements) {
-    return run(document("update", collection, "updates", statements)).getNumber("n").intValue();
+    return write("update", collection, "updates", statements, ShardKey::routeStatement);
   }
 
   /** Returns a statement for {@link #update} that inserts or replaces a document. */
@@ -83,8 +89,23 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     for (int from = 0; from < ids.size(); from += MAX_IDS_PER_QUERY) {
       List<String> chunk = ids.subList(from, Math.min(ids.size(), from + MAX_IDS_PER_QUERY));
       BsonDocument statement = document("q", document("_id", document("$in", chunk)), "limit", 0);
-      run(document("delete", collection, "deletes", List.of(statement)));
+      write("delete", collection, "deletes", List.of(statement), ShardKey::routeStatement);
     }
+  }
+
+  private int write(
+      String name,
+      String collection,
+      String field,
+      List<BsonDocument> parts,
+      Consumer<BsonDocument> route) {
+    BsonDocument command = document(name, collection, field, parts);
+    if (ShardKey.isUsedBy(collection)) {
+      parts.forEach(route);
+      // To keep the order, a router would make a round trip whenever the shard changes.
+      command.put("ordered", BsonBoolean.FALSE);
+    }
+    return run(command).getNumber("n").intValue();
   }
 
   private BsonDocument run(BsonDocument command) {
@@ -93,7 +114,9 @@ public final class Transaction implements DocumentReader, AutoCloseable {
           document("startTransaction", true, "readConcern", document("level", "snapshot")));
       open = true;
     }
-    return database.run(session, identified(command), deadline);
+    BsonDocument reply = database.run(session, identified(command), deadline);
+    recoveryToken = reply.get("recoveryToken", recoveryToken);
+    return reply;
   }
 
   private BsonDocument identified(BsonDocument command) {
@@ -104,7 +127,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
 
   /**
    * Commits durably. If the reply is lost, repeats the commit, which is idempotent and which any
-   * later primary can respond to.
+   * later primary or other router can respond to.
    *
    * @throws MongoException only if the transaction did not commit and never will
    * @throws OutcomeUnknownException if the outcome is still unknown at the deadline
@@ -132,29 +155,35 @@ public final class Transaction implements DocumentReader, AutoCloseable {
 
   private BsonDocument sendCommit() {
     commitAttempts++;
-    return database.runAdmin(
-        session,
-        identified(
-            document("commitTransaction", 1, "writeConcern", Database.durableWriteConcern())),
-        deadline);
+    BsonDocument command =
+        document("commitTransaction", 1, "writeConcern", Database.durableWriteConcern());
+    if (recoveryToken != null) {
+      command.put("recoveryToken", recoveryToken);
+    }
+    return database.runAdmin(session, identified(command), deadline);
   }
 
   /**
    * NoSuchTransaction is final once a majority confirms it. Another transient error describes only
-   * the attempt that received it, so it proves nothing after an earlier attempt.
+   * the attempt that received it, so it proves nothing after an earlier attempt. A router makes
+   * attempts of its own.
    */
   private boolean provesRollback(MongoException e) {
     return e instanceof MongoCommandException rejected
         && !rejected.getResponse().containsKey("writeConcernError")
         && (e.getCode() == MongoErrors.NO_SUCH_TRANSACTION
             || (commitAttempts == 1
+                && !database.isSharded()
                 && e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)));
   }
 
-  /** Rolls back unless the transaction has committed. */
+  /**
+   * Rolls back unless the transaction has committed. After a commit was sent to a router, only the
+   * shards may decide: an abort could undo the part of one shard while the others commit.
+   */
   @Override
   public void close() {
-    if (open) {
+    if (open && (commitAttempts == 0 || !database.isSharded())) {
       try {
         database.runAdmin(
             session,

@@ -16,11 +16,22 @@ import org.slf4j.LoggerFactory;
  * MongoDB would let them block their keys for a minute ({@code transactionLifetimeLimitSeconds}).
  *
  * <p>A mistaken rollback is harmless: the owner's commit fails with NoSuchTransaction and it starts
- * again. Only sessions of the same MongoDB user are visible. Not thread-safe.
+ * again. MongoDB does not roll back a transaction that a shard has prepared to commit. Only
+ * sessions of the same MongoDB user are affected. Not thread-safe.
  */
 final class TransactionReaper {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionReaper.class);
   private static final Duration MAX_IDLE = Duration.ofSeconds(3);
+
+  /** Combines the shards' reports, because a transaction may wait on one and work on another. */
+  private static final BsonDocument PER_TRANSACTION =
+      BsonDocument.parse(
+          """
+          {$group: {
+            _id: {session: '$lsid.id', number: '$transaction.parameters.txnNumber'},
+            progress: {$sum: '$transaction.timeActiveMicros'},
+            active: {$max: '$active'}}}
+          """);
 
   private final Database database;
 
@@ -39,7 +50,11 @@ final class TransactionReaper {
       if (due.hasPassed()) {
         LOG.info("Rolling back an abandoned transaction of {}", database.applicationName());
         database.runAdmin(
-            null, document("killSessions", List.of(transaction.get("lsid"))), deadline);
+            null,
+            document(
+                "killSessions",
+                List.of(document("id", transaction.getDocument("_id").get("session")))),
+            deadline);
       } else {
         stillIdle.put(transaction, due);
       }
@@ -48,20 +63,16 @@ final class TransactionReaper {
   }
 
   private List<BsonDocument> idleTransactions(Deadline deadline) {
+    // A router's connections to the shards belong to another user.
+    BsonDocument options = document("idleSessions", true, "allUsers", database.isSharded());
+    BsonDocument ours =
+        document("appName", database.applicationName(), "transaction", document("$exists", true));
     List<BsonDocument> pipeline =
         List.of(
-            document("$currentOp", document("idleSessions", true)),
-            document(
-                "$match", document("type", "idleSession", "appName", database.applicationName())),
-            document(
-                "$project",
-                document(
-                    "lsid.id",
-                    1,
-                    "transaction.parameters.txnNumber",
-                    1,
-                    "transaction.timeActiveMicros",
-                    1)));
+            document("$currentOp", options),
+            document("$match", ours),
+            PER_TRANSACTION,
+            document("$match", document("active", false)));
     BsonDocument command =
         document(
             "aggregate",

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.QueryResult;
+import io.stillpoint.mongodb.database.ShardKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -93,6 +94,9 @@ public final class EntryScan {
 
   private BsonDocument command(int limit) {
     BsonDocument filter = document("_id", bounds);
+    if (range instanceof KeyRange.OfPartition) {
+      ShardKey.restrictToPartition(collection, filter, bounds.getString("$gte").getValue());
+    }
     if (range.segment() != null) {
       filter.put(
           EntryDocuments.HASH,

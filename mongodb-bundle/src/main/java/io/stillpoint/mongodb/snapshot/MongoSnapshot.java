@@ -99,13 +99,23 @@ final class MongoSnapshot extends PagedSnapshot {
       List<Entry> entries = scan.next(reader, pageEntries, PAGE_BYTES);
       // MongoDB treats a collection that it no longer knows as empty, which looks like the end.
       if (scan.isExhausted() && !Fence.holds(reader, record)) {
-        throw new SnapshotExpiredException(
-            "Table " + table().name() + " was deleted before its snapshot was fully read.");
+        throw deleted();
       }
       return new PagedSnapshot.Page(new ArrayDeque<>(entries), scan.isExhausted());
     } catch (MongoException e) {
+      // A router cannot read the history of a dropped collection.
+      if (database.isSharded()
+          && MongoErrors.isSnapshotExpired(e)
+          && !database.collections(call.deadline()).contains(record.collection())) {
+        throw deleted();
+      }
       throw explainExpiry(table().name(), e);
     }
+  }
+
+  private SnapshotExpiredException deleted() {
+    return new SnapshotExpiredException(
+        "Table " + table().name() + " was deleted before its snapshot was fully read.");
   }
 
   /**

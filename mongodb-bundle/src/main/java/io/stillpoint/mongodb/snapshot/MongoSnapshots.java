@@ -1,5 +1,7 @@
 package io.stillpoint.mongodb.snapshot;
 
+import static io.stillpoint.mongodb.database.Documents.document;
+
 import com.mongodb.MongoException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
@@ -11,6 +13,7 @@ import io.stillpoint.mongodb.catalog.Catalog;
 import io.stillpoint.mongodb.catalog.Fence;
 import io.stillpoint.mongodb.catalog.TableRecord;
 import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.support.concurrent.Permits;
@@ -46,7 +49,13 @@ public final class MongoSnapshots implements SnapshotEngine {
                   deadline,
                   call ->
                       database.read(
-                          true, deadline, view -> readDefinition(view, accountId, tableName)));
+                          true,
+                          deadline,
+                          view -> {
+                            view.prepare(
+                                reader -> askAllShards(reader, accountId, tableName, deadline));
+                            return readDefinition(view, accountId, tableName);
+                          }));
       steps.beforeItems();
       MongoSnapshot snapshot =
           new MongoSnapshot(
@@ -67,6 +76,14 @@ public final class MongoSnapshots implements SnapshotEngine {
       releasePermit.run();
       throw e;
     }
+  }
+
+  /** Queries the catalog and every shard of a table, so that the snapshot follows their writes. */
+  private void askAllShards(DocumentReader reader, String account, String name, Deadline deadline) {
+    Catalog.findByName(reader, account, name);
+    database
+        .read(true, deadline, view -> Catalog.findByName(view, account, name))
+        .ifPresent(record -> reader.query(document("find", record.collection(), "limit", 1)));
   }
 
   private Definition readDefinition(ReadView view, String account, String name) {

@@ -53,7 +53,8 @@ final class BulkLoader {
         call,
         transaction -> {
           TableRecord record = tables.resolve(table, call.deadline());
-          tables.update(transaction, record, upserts.stream().map(Transaction::upsert).toList());
+          tables.update(
+              transaction, record, null, upserts.stream().map(Transaction::upsert).toList());
           if (!inserts.isEmpty()) {
             transaction.insert(record.collection(), inserts);
           }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.catalog.FencedTables;
@@ -16,6 +17,7 @@ import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.support.concurrent.RequestBatcher;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +30,9 @@ import java.util.stream.Stream;
 
 /**
  * Commits concurrent batches for the same tables in one transaction, so that they share its round
- * trips and its journal sync. Batches are evaluated in arrival order. No outcome is reported before
- * the transaction is durable. Thread-safe.
+ * trips and its journal sync. A batch that stays on one shard joins only others of that shard,
+ * which avoids a two-phase commit. Batches are evaluated in arrival order. No outcome is reported
+ * before the transaction is durable. Thread-safe.
  */
 final class GroupCommitter {
   /** A batch of this size fills a group alone, so MongoDB cannot reject others along with it. */
@@ -38,7 +41,7 @@ final class GroupCommitter {
   /** The cost of a change apart from its key and value, which limits the changes in a group. */
   private static final long CHANGE_OVERHEAD_BYTES = 256;
 
-  private record Scope(Set<TableRevision> tables, boolean large) {}
+  private record Scope(Set<TableRevision> tables, boolean large, String shard) {}
 
   private record Commit(Scope groupKey, Batch batch, long bytes, Call<CommitOutcome> call)
       implements GroupedRequest {}
@@ -49,6 +52,7 @@ final class GroupCommitter {
   private final KeyQueues keyQueues = new KeyQueues();
   private final LongAdder transactions = new LongAdder();
   private final LongAdder batches = new LongAdder();
+  private final LongAdder singleShardBatches = new LongAdder();
 
   GroupCommitter(Database database, FencedTables tables) {
     this.database = database;
@@ -61,9 +65,12 @@ final class GroupCommitter {
   CompletionStage<CommitOutcome> submit(Batch batch, Deadline deadline) {
     Call<CommitOutcome> call = database.calls().register(deadline);
     long bytes = batch.bytes() + batch.changes().size() * CHANGE_OVERHEAD_BYTES;
-    batcher.submit(
-        new Commit(
-            new Scope(Set.copyOf(batch.tables()), bytes >= LARGE_BATCH_BYTES), batch, bytes, call));
+    String shard =
+        tables.commonShard(
+            batch.changes().stream()
+                .map(change -> new ReadKey(change.table(), change.space(), change.key())));
+    Scope scope = new Scope(Set.copyOf(batch.tables()), bytes >= LARGE_BATCH_BYTES, shard);
+    batcher.submit(new Commit(scope, batch, bytes, call));
     return call.stage().exceptionally(GroupCommitter::toOutcome);
   }
 
@@ -89,6 +96,7 @@ final class GroupCommitter {
       if (!outcomes.isEmpty()) {
         transactions.increment();
         batches.add(outcomes.size());
+        singleShardBatches.add(group.get(0).groupKey().shard().isEmpty() ? 0 : outcomes.size());
       }
       outcomes.forEach(Call::complete);
     } catch (StaleTableException e) {
@@ -143,8 +151,14 @@ final class GroupCommitter {
   }
 
   List<Gauge> gauges() {
-    return List.of(
-        new Gauge("write_transactions", transactions.sum(), "Write transactions"),
-        new Gauge("write_batches", batches.sum(), "Batches in write transactions"));
+    List<Gauge> gauges = new ArrayList<>();
+    gauges.add(new Gauge("write_transactions", transactions.sum(), "Write transactions"));
+    gauges.add(new Gauge("write_batches", batches.sum(), "Batches in write transactions"));
+    if (database.isSharded()) {
+      gauges.add(
+          new Gauge("single_shard_batches", singleShardBatches.sum(), "Batches for one shard"));
+      gauges.add(new Gauge("shards", database.shards(), "Shards"));
+    }
+    return gauges;
   }
 }

@@ -12,26 +12,40 @@ import io.stillpoint.mongodb.catalog.StaleTableException;
 import io.stillpoint.mongodb.catalog.TableRecord;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 
-/** Groups concurrent reads by key into one query per table. Thread-safe. */
+/**
+ * Groups concurrent reads by key into one query per table, and keeps the reads of different shards
+ * apart. Thread-safe.
+ */
 final class PointReader {
   /** The assumed size of an entry, which limits the number of keys in a group. */
   private static final long ENTRY_BYTES = 16 * 1024;
 
-  private record Scope(List<TableRevision> tables, boolean consistent) {}
+  private record Scope(List<TableRevision> tables, boolean consistent, String shard) {}
 
   private record Read(Scope groupKey, List<ReadKey> keys, Call<List<Entry>> call)
       implements GroupedRequest {
     @Override
     public long bytes() {
       return keys.size() * ENTRY_BYTES;
+    }
+  }
+
+  /** The documents to fetch from one table. The IDs include that of the fence. */
+  private record Lookup(TableRecord record, Set<String> ids, String fence) {
+    Map<String, BsonDocument> run(DocumentReader reader) {
+      return reader.findByIds(record.collection(), ids);
     }
   }
 
@@ -62,7 +76,10 @@ final class PointReader {
       List<TableRevision> revisions, List<ReadKey> keys, boolean consistent, Deadline deadline) {
     Call<List<Entry>> call = database.calls().register(deadline);
     batcher.submit(
-        new Read(new Scope(List.copyOf(revisions), consistent), List.copyOf(keys), call));
+        new Read(
+            new Scope(List.copyOf(revisions), consistent, tables.commonShard(keys.stream())),
+            List.copyOf(keys),
+            call));
     return call;
   }
 
@@ -88,17 +105,29 @@ final class PointReader {
   }
 
   private Map<TableId, Fetched> fetch(ReadView view, List<Read> group, Deadline deadline) {
+    List<Lookup> lookups =
+        group.get(0).groupKey().tables().stream()
+            .map(table -> plan(tables.resolve(table, deadline), group))
+            .toList();
+    view.prepare(reader -> lookups.forEach(lookup -> lookup.run(reader)));
     Map<TableId, Fetched> fetched = new HashMap<>();
-    for (TableRevision table : group.get(0).groupKey().tables()) {
-      TableRecord record = tables.resolve(table, deadline);
-      List<String> ids =
-          group.stream()
-              .flatMap(read -> read.keys().stream())
-              .filter(key -> key.table().equals(table.table()))
-              .map(key -> EntryDocuments.id(key.space(), key.key()))
-              .toList();
-      fetched.put(table.table(), new Fetched(record, tables.find(view, record, ids)));
+    for (Lookup lookup : lookups) {
+      Map<String, BsonDocument> found = lookup.run(view);
+      tables.check(found.get(lookup.fence()), lookup.record());
+      fetched.put(lookup.record().table().id(), new Fetched(lookup.record(), found));
     }
     return fetched;
+  }
+
+  private Lookup plan(TableRecord record, List<Read> group) {
+    Set<String> ids =
+        group.stream()
+            .flatMap(read -> read.keys().stream())
+            .filter(key -> key.table().equals(record.table().id()))
+            .map(key -> EntryDocuments.id(key.space(), key.key()))
+            .collect(Collectors.toCollection(HashSet::new));
+    String fence = tables.fenceNear(record, ids.stream().findAny().orElse(null));
+    ids.add(fence);
+    return new Lookup(record, ids, fence);
   }
 }

@@ -11,8 +11,8 @@ import io.stillpoint.mongodb.catalog.Catalog;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.TableRecord;
 import io.stillpoint.mongodb.database.Database;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.MongoErrors;
-import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.mongodb.entry.EntryScan;
 import io.stillpoint.mongodb.entry.SegmentIndex;
@@ -77,8 +77,15 @@ final class RangeReader {
         deadline,
         view -> {
           TableRecord record = tables.resolve(request.table(), deadline);
+          String fence =
+              tables.fenceNear(record, EntryDocuments.id(request.space(), request.range().first()));
+          view.prepare(
+              reader -> {
+                scan(reader, record, request, indexed);
+                reader.findById(record.collection(), fence);
+              });
           List<Entry> entries = scan(view, record, request, indexed);
-          tables.check(view, record);
+          tables.check(view, record, fence);
           record.requireSpace(request.space());
           return Page.of(entries, request);
         });
@@ -86,7 +93,7 @@ final class RangeReader {
 
   /** Reads at least one entry beyond the page, unless the range ends first. */
   private List<Entry> scan(
-      ReadView view, TableRecord record, RangeRequest request, boolean indexed) {
+      DocumentReader reader, TableRecord record, RangeRequest request, boolean indexed) {
     int slot =
         Math.floorMod(
             Objects.hash(record.collection(), request.space(), request.fetch()),
@@ -107,7 +114,7 @@ final class RangeReader {
     long remainingBytes = request.maxBytes();
     while (!scan.isExhausted()) {
       int wanted = Math.min(MAX_CHUNK_ENTRIES, request.maxEntries() - entries.size()) + 1;
-      List<Entry> chunk = scan.next(view, wanted, Math.max(0, remainingBytes));
+      List<Entry> chunk = scan.next(reader, wanted, Math.max(0, remainingBytes));
       entrySizes.set(slot, scan.entryBytes());
       for (Entry entry : chunk) {
         entries.add(entry);

@@ -5,6 +5,7 @@ import static io.stillpoint.mongodb.database.Documents.document;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.mongodb.catalog.Fence;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.TableRecord;
 import io.stillpoint.mongodb.database.Database;
@@ -35,7 +36,7 @@ final class SpaceSizeEstimator {
         deadline,
         view -> {
           TableRecord record = tables.resolve(table, deadline);
-          tables.check(view, record);
+          tables.check(view, record, Fence.READ_ID);
           record.requireSpace(space);
           return estimate(record.collection(), space, deadline);
         });

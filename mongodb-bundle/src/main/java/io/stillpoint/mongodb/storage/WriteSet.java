@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonDocument;
@@ -88,7 +89,7 @@ final class WriteSet {
   /** Passes the table's fence and writes the final state of each key. */
   void write(Transaction transaction, FencedTables tables) {
     // A common order means that of two conflicting transactions, usually only one has to restart.
-    Set<String> written = new TreeSet<>(changed.keySet());
+    NavigableSet<String> written = new TreeSet<>(changed.keySet());
     ids.forEach(
         (change, id) -> {
           if (readsEntry(change)) {
@@ -111,7 +112,7 @@ final class WriteSet {
       }
     }
     List<List<BsonDocument>> chunks = updates.list();
-    tables.update(transaction, record, chunks.get(0));
+    tables.update(transaction, record, written.ceiling(""), chunks.get(0));
     chunks
         .subList(1, chunks.size())
         .forEach(chunk -> transaction.update(record.collection(), chunk));

@@ -1,6 +1,7 @@
 package io.stillpoint.mongodb.testing;
 
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 
 /**
  * Makes the shared server fail commands of one database's instances until closed. The server has
@@ -9,10 +10,18 @@ import java.util.concurrent.Semaphore;
 public final class FailPoint implements AutoCloseable {
   private static final Semaphore TURN = new Semaphore(1);
 
-  /** Enables {@code failCommand}. The fault is JSON fields such as {@code errorCode: 43}. */
-  public FailPoint(String database, String command, int times, String fault) {
+  private final Consumer<String> admin;
+
+  /**
+   * Enables {@code failCommand}. The fault is JSON fields such as {@code errorCode: 43}.
+   *
+   * @param admin runs a command on the servers that are to fail
+   */
+  public FailPoint(
+      Consumer<String> admin, String database, String command, int times, String fault) {
+    this.admin = admin;
     TURN.acquireUninterruptibly();
-    MongoTestServer.admin(
+    admin.accept(
         "{configureFailPoint: 'failCommand', mode: {times: %d}, data: {appName: 'stillpoint:%s', failCommands: ['%s'], %s}}"
             .formatted(times, database, command, fault));
   }
@@ -20,7 +29,7 @@ public final class FailPoint implements AutoCloseable {
   @Override
   public void close() {
     try {
-      MongoTestServer.admin("{configureFailPoint: 'failCommand', mode: 'off'}");
+      admin.accept("{configureFailPoint: 'failCommand', mode: 'off'}");
     } finally {
       TURN.release();
     }

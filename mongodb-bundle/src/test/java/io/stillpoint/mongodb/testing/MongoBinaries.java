@@ -59,6 +59,13 @@ public final class MongoBinaries {
     return mongod;
   }
 
+  /** Returns the router's executable, or skips the calling test if the installation has none. */
+  static Path mongos() {
+    Path mongos = mongod().resolveSibling("mongos");
+    Assumptions.assumeTrue(Files.exists(mongos), "not run: needs mongos");
+    return mongos;
+  }
+
   private static Optional<Path> attempt(String source, Callable<Path> find) {
     try {
       return Optional.of(find.call());

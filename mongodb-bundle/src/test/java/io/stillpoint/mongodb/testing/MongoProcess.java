@@ -22,7 +22,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * Runs one {@code mongod} or {@code mongos} on a loopback port, with its files under {@code
@@ -94,11 +93,10 @@ public final class MongoProcess implements AutoCloseable {
   }
 
   /** Starts a router, or skips the test if the installation has none. */
-  public static MongoProcess mongos(ReplicaSet configServers) {
-    Path mongos = MongoBinaries.mongod().resolveSibling("mongos");
-    Assumptions.assumeTrue(Files.exists(mongos), "not run: needs mongos");
-    return new MongoProcess(
-        mongos, List.of("--configdb=" + ReplicaSet.NAME + "/" + configServers.primary().host()));
+  public static MongoProcess mongos(ReplicaSet configServers, String... options) {
+    List<String> all = new ArrayList<>(List.of(options));
+    all.add("--configdb=" + configServers.seed());
+    return new MongoProcess(MongoBinaries.mongos(), all);
   }
 
   /** Starts the process again after {@link #kill}, and waits until it responds. */
@@ -142,6 +140,14 @@ public final class MongoProcess implements AutoCloseable {
 
   boolean isAlive() {
     return supervisor.isAlive();
+  }
+
+  /** Returns the processor time that the server has used since it started. */
+  public Duration cpuTime() {
+    return supervisor
+        .children()
+        .map(child -> child.info().totalCpuDuration().orElseThrow())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   public String host() {

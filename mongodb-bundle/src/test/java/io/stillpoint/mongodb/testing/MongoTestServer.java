@@ -28,11 +28,13 @@ public final class MongoTestServer {
 
   /** Returns the product name and release series, such as "MongoDB 8.0". */
   public static String version() {
+    return version(admin("{buildInfo: 1}"));
+  }
+
+  /** Like {@link #version()}, for the server that sent a {@code buildInfo} reply. */
+  public static String version(BsonDocument buildInfo) {
     return "MongoDB "
-        + admin("{buildInfo: 1}")
-            .getString("version")
-            .getValue()
-            .replaceFirst("(\\d+\\.\\d+).*", "$1");
+        + buildInfo.getString("version").getValue().replaceFirst("(\\d+\\.\\d+).*", "$1");
   }
 
   /** Returns a random name for a scratch database, which MongoDB creates on first use (MONGO-5). */

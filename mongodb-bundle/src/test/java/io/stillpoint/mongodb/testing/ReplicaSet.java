@@ -10,14 +10,19 @@ import java.util.stream.Stream;
  * MongoTestServer}.
  */
 public final class ReplicaSet implements AutoCloseable {
-  static final String NAME = "rs0";
+  private final String name;
 
   private final List<MongoProcess> members = new ArrayList<>();
 
   /** Starts the members with additional {@code mongod} options, and waits for a primary. */
   public ReplicaSet(int size, String... options) {
+    this("rs0", size, options);
+  }
+
+  ReplicaSet(String name, int size, String... options) {
+    this.name = name;
     String[] all =
-        Stream.concat(Stream.of("--replSet=" + NAME, "--oplogSize=200"), Stream.of(options))
+        Stream.concat(Stream.of("--replSet=" + name, "--oplogSize=200"), Stream.of(options))
             .toArray(String[]::new);
     List<String> hosts = new ArrayList<>();
     for (int i = 0; i < size; i++) {
@@ -28,7 +33,7 @@ public final class ReplicaSet implements AutoCloseable {
         .get(0)
         .admin(
             "{replSetInitiate: {_id: '"
-                + NAME
+                + name
                 + "', members: "
                 + hosts
                 + ", settings: {electionTimeoutMillis: 3000, heartbeatIntervalMillis: 500}}}");
@@ -38,7 +43,12 @@ public final class ReplicaSet implements AutoCloseable {
   public String uri() {
     return members.stream()
         .map(MongoProcess::host)
-        .collect(Collectors.joining(",", "mongodb://", "/?replicaSet=" + NAME));
+        .collect(Collectors.joining(",", "mongodb://", "/?replicaSet=" + name));
+  }
+
+  /** Returns the name and the primary, in the form in which a sharded cluster refers to them. */
+  String seed() {
+    return name + "/" + primary().host();
   }
 
   /** Waits for a writable primary and returns it. */

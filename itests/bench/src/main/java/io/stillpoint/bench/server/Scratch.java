@@ -44,7 +44,7 @@ public record Scratch(Path path) implements AutoCloseable {
    * Configures a server in this folder with its home on SQLite and a backend's instance {@code
    * main} as the default.
    */
-  void configureDefault(String backend, List<String> instance) throws IOException {
+  public void configureDefault(String backend, List<String> instance) throws IOException {
     Files.write(configureHome("main").resolve("io.stillpoint." + backend + "-main.cfg"), instance);
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.mongodb.MongoInstance;
+import io.stillpoint.mongodb.testing.ClusterClient;
 import io.stillpoint.mongodb.testing.MongoProcess;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.system.FelixServer;
@@ -93,12 +94,28 @@ class MongoBundleIT {
   @Tag("RT-5")
   @Tag("slow")
   void swapsToMongoAndBackUnderLoad() throws Exception {
+    swapUnderLoad("mongo", "local");
+  }
+
+  @Test
+  @Tag("RT-5")
+  @Tag("sharded")
+  void swapsFromReplicaSetToShardedClusterAndBackUnderLoad() throws Exception {
+    addInstance("cluster", "uri=" + ClusterClient.shared().uri());
+    try {
+      swapUnderLoad("mongo", "cluster", "mongo");
+    } finally {
+      ClusterClient.shared().database(database).drop();
+    }
+  }
+
+  private void swapUnderLoad(String... targets) throws Exception {
     // Unpaced writers starve mongod on a small machine. SwapThrottlingTest covers overload.
     LoadPlan plan = LoadPlan.standard(Long.MAX_VALUE).withThreads(CONNECTIONS).withPerSecond(100);
     try (ServerProcess server = ServerProcess.start(data, config);
         TableWorkload load = TableWorkload.start(server.endpoint(), "load", plan)) {
-      server.awaitServing("mongo");
-      for (String target : List.of("mongo", "local")) {
+      for (String target : targets) {
+        server.awaitServing(target);
         load.awaitAcknowledged();
         server.command("backend:swap", "load", "--to", target);
         String status = server.command("swap:status", "load", "--wait", "--json");

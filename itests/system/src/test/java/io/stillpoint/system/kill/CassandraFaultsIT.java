@@ -1,7 +1,6 @@
 package io.stillpoint.system.kill;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,17 +14,11 @@ import io.stillpoint.postgres.TestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;
-import io.stillpoint.tck.history.Image;
-import io.stillpoint.tck.history.Key;
-import io.stillpoint.tck.history.Operation.Write;
-import io.stillpoint.tck.history.Outcome;
 import io.stillpoint.tck.history.check.Dump;
 import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.Report;
 import io.stillpoint.tck.history.check.TableModel;
-import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
-import io.stillpoint.tck.history.load.Workload;
 import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +41,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -65,10 +57,7 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 @Tag("DDB-12")
 class CassandraFaultsIT {
   private static final int ROUNDS = Integer.getInteger("stillpoint.ringRounds", 10);
-  private static final int TRANSFERS_PER_STEP = 10;
   private static final String ADDED_INDEX = "added";
-
-  private static final Duration TIMEOUT = RingSteps.TIMEOUT;
 
   /** Has ten times the default step limit, because each unknown outcome widens the search. */
   private static final HistoryChecker CHECKER =
@@ -243,14 +232,16 @@ class CassandraFaultsIT {
   private void runRound(int round, ServerProcess survivor, ServerProcess victim) throws Exception {
     History history = new History("round" + round);
     TableModel table = createAccounts(survivor, "round" + round, history);
-    try (Clients onSurvivor = new Clients(survivor, table, history, seed + 2L * round);
-        Clients onVictim = new Clients(victim, table, history, seed + 2L * round + 1)) {
+    try (TransferClients onSurvivor =
+            new TransferClients(survivor, table, history, seed + 2L * round);
+        TransferClients onVictim =
+            new TransferClients(victim, table, history, seed + 2L * round + 1)) {
       awaitProgress("round " + round + " started", onSurvivor, onVictim);
 
       CassandraNode killed = cluster.nodes().get(round % 3);
       killed.kill();
       awaitProgress("node killed", onSurvivor, onVictim);
-      restart(
+      TransferClients.restart(
           () -> {
             killed.start();
             cluster.awaitAllUp();
@@ -282,7 +273,7 @@ class CassandraFaultsIT {
 
       victim.kill();
       awaitProgress("server killed", onSurvivor);
-      restart(victim::start, onSurvivor, onVictim);
+      TransferClients.restart(victim::start, onSurvivor, onVictim);
       awaitProgress("server restarted", onSurvivor, onVictim);
 
       // The frozen server's writes in flight do not maintain the new index.
@@ -366,85 +357,8 @@ class CassandraFaultsIT {
     return latest.get();
   }
 
-  /**
-   * Starts a process under a light load, because the full load would starve it on a small machine.
-   */
-  private static void restart(Executable start, Clients... all) throws Exception {
-    for (Clients clients : all) {
-      clients.transfers.throttle(true);
-      clients.load.pause(TIMEOUT);
-    }
-    assertDoesNotThrow(start);
-    for (Clients clients : all) {
-      clients.transfers.throttle(false);
-      clients.load.resume();
-    }
-  }
-
-  private void awaitProgress(String state, Clients... all) throws Exception {
-    Map<Transfers, Long> targets = new HashMap<>();
-    for (Clients clients : all) {
-      targets.put(clients.transfers, clients.transfers.committed() + TRANSFERS_PER_STEP);
-    }
-    for (Map.Entry<Transfers, Long> target : targets.entrySet()) {
-      Workloads.await(
-          "transfers continue: " + state,
-          TIMEOUT,
-          () -> target.getKey().committed() >= target.getValue());
-    }
+  private void awaitProgress(String state, TransferClients... all) throws Exception {
+    TransferClients.awaitProgress(state, all);
     steps.log(state);
-  }
-
-  /** The clients of one server. They are separate, so that a frozen server blocks only its own. */
-  private static final class Clients implements AutoCloseable {
-    private final SdkClient client;
-    private final String table;
-    private final History history;
-    private final Transfers transfers;
-    private final Workload load;
-
-    Clients(ServerProcess server, TableModel table, History history, long seed) {
-      this.table = table.name();
-      this.history = history;
-      client = new SdkClient(Workloads.connect(server), table);
-      transfers = new Transfers(client, table.name(), history);
-      transfers.start(seed);
-      load =
-          Workload.start(
-              new LoadPlan(seed, 2, Long.MAX_VALUE, 15, 20, 4, 0.05),
-              client,
-              history,
-              "seed" + seed,
-              table.name());
-    }
-
-    /**
-     * Requires status 503 or 500. The history checker later verifies that 503 meant "not applied".
-     */
-    void assertWriteFails() {
-      Write write = Write.put(new Key(table, "S:no quorum", "S:probe"), Image.v("probe"));
-      History.Call call = history.invoke(write);
-      Outcome outcome = client.execute(write);
-      call.complete(outcome);
-      assertTrue(
-          outcome.toString().matches("(?s).*\\b50[03]\\b.*"), "without a quorum: " + outcome);
-    }
-
-    void stop() {
-      load.stop();
-      transfers.close();
-    }
-
-    void finishAndCheck() throws Exception {
-      stop();
-      load.await(TIMEOUT);
-      transfers.finishAndCheck();
-    }
-
-    @Override
-    public void close() {
-      stop();
-      client.close();
-    }
   }
 }

@@ -23,8 +23,8 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
- * The steps of {@link CassandraFaultsIT} that are not part of the history. Each is repeated until
- * it succeeds.
+ * The steps of {@link CassandraFaultsIT} and {@link ShardedMongoFaultsIT} that are not part of the
+ * history. Each is repeated until it succeeds.
  */
 final class RingSteps {
   /** Generous, because seven processes may share two busy cores. */
@@ -116,6 +116,38 @@ final class RingSteps {
                     r.sourceTableName(table)
                         .targetTableName(target)
                         .useLatestRestorableTime(true)
+                        .globalSecondaryIndexOverride(List.of())
+                        .localSecondaryIndexOverride(List.of())));
+    return scan(sdk, target);
+  }
+
+  /** Backs a table up, and returns the items of a restore. */
+  Set<Map<String, AttributeValue>> backUpAndRestore(
+      DynamoDbClient sdk, String table, Runnable meanwhile) throws Exception {
+    String arn =
+        retry(
+                "the backup starts",
+                () -> sdk.createBackup(b -> b.tableName(table).backupName("backup")))
+            .backupDetails()
+            .backupArn();
+    meanwhile.run();
+    retryUntil(
+        "the backup is available",
+        () ->
+            sdk.describeBackup(d -> d.backupArn(arn))
+                .backupDescription()
+                .backupDetails()
+                .backupStatusAsString()
+                .equals("AVAILABLE"));
+    String target = "restored-" + arn.substring(arn.lastIndexOf('/') + 1);
+    createOnce(
+        sdk,
+        target,
+        () ->
+            sdk.restoreTableFromBackup(
+                r ->
+                    r.backupArn(arn)
+                        .targetTableName(target)
                         .globalSecondaryIndexOverride(List.of())
                         .localSecondaryIndexOverride(List.of())));
     return scan(sdk, target);

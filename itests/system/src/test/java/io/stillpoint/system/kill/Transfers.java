@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
  * Transfers money between accounts in a workload's table, and records the operations in its
@@ -139,6 +141,19 @@ final class Transfers implements AutoCloseable {
 
   private static long balance(Image account) {
     return Values.decimal(account.get(WorkloadSchema.LOCAL_RANGE)).longValueExact();
+  }
+
+  /** Checks the total of every bank in a copy of the table. */
+  static void assertBalanced(Set<Map<String, AttributeValue>> items) {
+    for (int bank = 0; bank < BANKS; bank++) {
+      String prefix = "bank" + bank + "-";
+      long total =
+          items.stream()
+              .filter(item -> item.get(WorkloadSchema.HASH).s().startsWith(prefix))
+              .mapToLong(item -> Long.parseLong(item.get(WorkloadSchema.LOCAL_RANGE).n()))
+              .sum();
+      assertEquals(ACCOUNTS * OPENING_BALANCE, total, "[total] " + prefix);
+    }
   }
 
   /** Slows the transfers to a trickle, or restores their rate. */

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.mongodb;
 
+import com.mongodb.client.MongoDatabase;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.snapshot.SnapshotEngine;
@@ -7,6 +8,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.Settings;
+import io.stillpoint.mongodb.testing.ClusterClient;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.SnapshotBehavior;
@@ -17,18 +19,40 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
-/** Adapts the MongoDB backend to the TCK, using a new database on the {@link MongoTestServer}. */
+/** Adapts the MongoDB backend to the TCK, using a new database on a shared test server. */
 final class MongoUnderTest implements BackendUnderTest {
   /** The contracts must hold even if the URI asks for weaker guarantees (MONGO-1). */
   private static final String WEAK_OPTIONS =
       "/?readConcernLevel=majority&readPreference=secondary&w=0";
 
-  private final String database = MongoTestServer.createDatabase();
+  private final String name;
+  private final String uri;
+  private final MongoDatabase database;
+  private final Ending onDelete;
+
+  /** Uses the replica set. */
+  MongoUnderTest() {
+    name = MongoTestServer.version();
+    uri = MongoTestServer.uri();
+    database = MongoTestServer.database(MongoTestServer.createDatabase());
+    onDelete = Ending.COMPLETE;
+  }
+
+  /** Uses a sharded cluster. */
+  MongoUnderTest(ClusterClient cluster) {
+    name =
+        MongoTestServer.version(cluster.adminAt(cluster.routers().get(0), "{buildInfo: 1}"))
+            + ", sharded";
+    uri = cluster.uri();
+    database = cluster.database("test_" + UUID.randomUUID());
+    onDelete = Ending.ONE_ERROR;
+  }
 
   @Override
   public String name() {
-    return MongoTestServer.version();
+    return name;
   }
 
   @Override
@@ -37,12 +61,11 @@ final class MongoUnderTest implements BackendUnderTest {
   }
 
   private Opener opener(Duration delay) {
-    List<String> config = MongoTestServer.config("tck", database);
-    String uri = "uri=" + MongoTestServer.uri() + WEAK_OPTIONS;
+    List<String> config =
+        List.of("instance=tck", "uri=" + uri + WEAK_OPTIONS, "database=" + database.getName());
     return () -> {
       MongoHooks hooks = new MongoHooks();
-      Settings settings =
-          MongoInstances.settings(config, uri, "controlPlaneDelay=" + delay.toMillis());
+      Settings settings = MongoInstances.settings(config, "controlPlaneDelay=" + delay.toMillis());
       return new OpenInstance(MongoInstances.open(settings, hooks), Optional.of(hooks));
     };
   }
@@ -74,7 +97,7 @@ final class MongoUnderTest implements BackendUnderTest {
     return SnapshotBehavior.builder()
         .withHooks()
         .keyOrdered()
-        .onDelete(Ending.COMPLETE)
+        .onDelete(onDelete)
         .onIndexDrop(Ending.COMPLETE)
         .onStop(Ending.ONE_ERROR)
         .build();
@@ -82,7 +105,7 @@ final class MongoUnderTest implements BackendUnderTest {
 
   @Override
   public void close() {
-    MongoTestServer.dropDatabase(database);
+    database.drop();
   }
 
   private record OpenInstance(MongoInstance mongo, Optional<SnapshotHooks> hooks)

@@ -11,6 +11,7 @@ final class MongoMutants {
   private static final String ISOLATION = CONTRACT + "Isolation#isolatesItemsFromLaterWrites";
   private static final String COMMITS = "io.stillpoint.mongodb.CommitFaultsTest#";
   private static final String SNAPSHOT_FAULTS = "io.stillpoint.mongodb.SnapshotFaultsTest#";
+  private static final String SHARDED = "io.stillpoint.mongodb.ShardedTest#";
   private static final String SNAPSHOT = "snapshot/MongoSnapshot.java";
   private static final String SNAPSHOTS = "snapshot/MongoSnapshots.java";
   private static final String DATABASE = "database/Database.java";
@@ -19,7 +20,7 @@ final class MongoMutants {
   private MongoMutants() {}
 
   static List<Mutant> all() {
-    return Stream.concat(snapshots(), commits()).toList();
+    return Stream.of(snapshots(), commits(), sharding()).flatMap(mutants -> mutants).toList();
   }
 
   private static Mutant mutant(String name, String target, String id) {
@@ -75,6 +76,25 @@ final class MongoMutants {
                 "entry/EntryScan.java",
                 "Entry entry =",
                 "if (!stored.isBinary(\"v\")) continue; Entry entry ="));
+  }
+
+  private static Stream<Mutant> sharding() {
+    String barriers = SHARDED + "needsConfirmationFromEachShardThatConsistentReadUses";
+    return Stream.of(
+        mutant("snapshot asks only the catalog's shard", barriers, "MONGO-7/shard-barrier")
+            .edit(SNAPSHOTS, "askAllShards(reader, accountId, tableName, deadline)", "{}"),
+        mutant(
+                "commit without recovery token",
+                SHARDED + "learnsOutcomeOfCommitFromOtherRouter",
+                "MONGO-7/other-router")
+            .edit("database/Transaction.java", "recoveryToken != null", "false"),
+        mutant("abort after commit", SHARDED + "neverAbortsAfterSendingCommit", "MONGO-7/no-abort")
+            .edit("database/Transaction.java", "commitAttempts == 0", "true"),
+        mutant(
+                "creator ignores its lost reservation",
+                SHARDED + "dropsCollectionOfAbandonedCreationAndRejectsItsCreator",
+                "MONGO-7/slow-creator")
+            .edit("catalog/Catalog.java", "ShardKey.isUsedBy(record.collection())", "false"));
   }
 
   private static Stream<Mutant> commits() {

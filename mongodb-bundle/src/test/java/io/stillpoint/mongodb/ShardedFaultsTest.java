@@ -1,0 +1,34 @@
+package io.stillpoint.mongodb;
+
+import io.stillpoint.mongodb.testing.ClusterClient;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+
+/** Repeats the tests of commits, the catalog and the segment index on a sharded cluster. */
+@Tag("sharded")
+@Tag("MONGO-7")
+class ShardedFaultsTest {
+  @Nested
+  class Commits extends CommitFaultsTest {
+    @Override
+    ClusterClient cluster() {
+      return ClusterClient.shared();
+    }
+  }
+
+  @Nested
+  class Segments extends SegmentIndexTest {
+    @Override
+    ClusterClient cluster() {
+      return ClusterClient.shared();
+    }
+  }
+
+  @Nested
+  class Catalogs extends CatalogTest {
+    @Override
+    ClusterClient cluster() {
+      return ClusterClient.shared();
+    }
+  }
+}
