@@ -108,6 +108,7 @@
     <cassandra.server.version>5.0.9</cassandra.server.version>
     <aircompressor.version>2.0.3</aircompressor.version>
     <fastcsv.version>4.1.0</fastcsv.version>
+    <tink.version>1.24.0</tink.version>
     <awssdk.version>2.57.8</awssdk.version>
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -562,6 +563,18 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
+        <exclusions>
+          <!-- Only Tink's keysets need Protocol Buffers and Gson. -->
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

@@ -4,6 +4,7 @@ module io.stillpoint.engine {
   requires transitive io.stillpoint.api;
   requires aircompressor;
   requires com.github.benmanes.caffeine;
+  requires com.google.crypto.tink;
   requires de.siegmar.fastcsv;
   requires io.stillpoint.format;
   requires io.stillpoint.protocol;

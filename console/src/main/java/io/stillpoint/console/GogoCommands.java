@@ -11,6 +11,7 @@ import io.stillpoint.console.backend.BackendStart;
 import io.stillpoint.console.backend.BackendStop;
 import io.stillpoint.console.backend.BackendUninstall;
 import io.stillpoint.console.backend.BackendUpdate;
+import io.stillpoint.console.backup.ArchiveList;
 import io.stillpoint.console.backup.BackupCreate;
 import io.stillpoint.console.backup.BackupDelete;
 import io.stillpoint.console.backup.BackupList;
@@ -70,6 +71,7 @@ import org.osgi.util.tracker.ServiceTracker;
 public final class GogoCommands {
   static final List<Class<? extends ShellCommand>> COMMANDS =
       List.of(
+          ArchiveList.class,
           BackendCopy.class,
           BackendDiag.class,
           BackendInfo.class,

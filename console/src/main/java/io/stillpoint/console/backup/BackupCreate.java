@@ -1,6 +1,7 @@
 package io.stillpoint.console.backup;
 
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
 import picocli.CommandLine.Command;
@@ -29,8 +30,10 @@ public final class BackupCreate extends JobCommand {
   @Mixin AccountOption account;
 
   @Override
-  String start(Backups backups) {
-    return backups.create(account.id(), table, name == null ? table : name, rate);
+  String start(Shell shell) {
+    return shell
+        .service(Backups.class)
+        .create(account.id(), table, name == null ? table : name, rate);
   }
 
   @Override

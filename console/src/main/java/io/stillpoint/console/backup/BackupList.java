@@ -50,6 +50,8 @@ public final class BackupList extends ReadOnlyCommand {
           Formats.count(row.items()),
           Formats.bytes(row.bytes()));
     }
-    return backups.isEmpty() ? "No backups." : text.toString();
+    return backups.isEmpty()
+        ? "No backups. For point-in-time recovery, see archive:list."
+        : text.toString();
   }
 }

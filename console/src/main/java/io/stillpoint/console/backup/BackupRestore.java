@@ -1,36 +1,89 @@
 package io.stillpoint.console.backup;
 
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.Backups;
+import io.stillpoint.engine.admin.DisasterRecovery;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Restores a backup to a new table. */
+/** Restores a backup or a point in time to a new table, or everything that the store holds. */
 @Command(
     name = "backup:restore",
-    header = "Restores a backup to a new table, on any backend.",
-    footer = "  backup:restore before-upgrade MusicCopy --on pg")
+    header = "Restores a backup, a point in time or all tables.",
+    customSynopsis = "backup:restore [--all] [--OPTION...] [BACKUP NEW_TABLE]",
+    description =
+        "A restore never replaces a table. Only --all brings back tags, streams, point-in-time recovery, deletion protection, TTL and access keys; repeat it after an interruption.",
+    footer = {
+      "  backup:restore before-upgrade MusicCopy --on pg",
+      "  backup:restore Music MusicCopy --time 2026-12-24T09:30:00Z",
+      "  backup:restore --all --master-key-file /safe/master.key --yes"
+    })
 public final class BackupRestore extends JobCommand {
   @Parameters(
       index = "0",
+      arity = "0..1",
       paramLabel = "BACKUP",
-      description = "The backup's ID, ARN or unique name.")
-  String backup;
+      description = "The backup's ID, ARN or unique name. With --time, the table's name.")
+  String source;
 
   @Parameters(
       index = "1",
+      arity = "0..1",
       paramLabel = "NEW_TABLE",
-      description = "The table to create in the backup's account.")
+      description = "The table to create in the source's account.")
   String table;
 
   @Option(
       names = "--on",
       paramLabel = "INSTANCE",
-      description = "The instance for the table (default: as for CreateTable).")
+      description = "The instance (default: as for CreateTable; with --all, the former one).")
   String instance;
 
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "Restore from the table's archive: an ISO 8601 time, or latest.")
+  String time;
+
+  @Mixin AccountOption account;
+  @Mixin RestoreAll all;
+
   @Override
-  String start(Backups backups) {
-    return backups.restore(backup, table, instance);
+  protected boolean isReadOnly() {
+    return all.selected && !all.confirmed;
+  }
+
+  @Override
+  protected String execute(Shell shell) {
+    if (all.selected ? source != null || time != null : table == null || all.hasOptions()) {
+      throw usageError("Specify either BACKUP and NEW_TABLE, or --all with its options.");
+    }
+    if (time == null && !account.id().equals(new AccountOption().id())) {
+      throw usageError("--account applies only to --time.");
+    }
+    return all.selected ? all.execute(shell, instance, this) : super.execute(shell);
+  }
+
+  @Override
+  String start(Shell shell) {
+    return time == null
+        ? shell.service(Backups.class).restore(source, table, instance)
+        : shell
+            .service(DisasterRecovery.class)
+            .restoreToTime(account.id(), source, parseTime(), table, instance);
+  }
+
+  private Instant parseTime() {
+    try {
+      return time.equals("latest") ? null : Instant.parse(time).truncatedTo(ChronoUnit.MILLIS);
+    } catch (DateTimeException e) {
+      throw usageError("--time must be latest, or a time such as 2026-12-24T09:30:00Z.");
+    }
   }
 }

@@ -20,7 +20,7 @@ abstract class JobCommand extends ShellCommand {
   @Mixin OutputFormat output;
 
   /** Starts the job and returns its ID. */
-  abstract String start(Backups backups);
+  abstract String start(Shell shell);
 
   /** Describes the result of the completed job. */
   String describe(Backups backups, JobSummary job) {
@@ -28,26 +28,10 @@ abstract class JobCommand extends ShellCommand {
   }
 
   @Override
-  protected final String execute(Shell shell) {
+  protected String execute(Shell shell) {
     Backups backups = shell.service(Backups.class);
-    String id = start(backups);
-    JobSummary job =
-        shell
-            .service(Jobs.class)
-            .await(
-                id,
-                running ->
-                    !noWait
-                        && ProgressReporter.printToSession(
-                            ("Job "
-                                    + id
-                                    + " "
-                                    + Formats.words(running.state())
-                                    + ": "
-                                    + JobList.formatProgress(running)
-                                    + ". "
-                                    + running.problem())
-                                .strip()));
+    String id = start(shell);
+    JobSummary job = follow(shell, id);
     if (job.finished() && !job.state().equals("COMPLETED")) {
       throw CommandException.failed(
           "The " + job.kind() + " of '" + job.table() + "' did not complete: " + job.problem());
@@ -58,5 +42,25 @@ abstract class JobCommand extends ShellCommand {
             result.finished()
                 ? describe(backups, result)
                 : "Job " + id + " is running; see job:list.");
+  }
+
+  /** Prints the progress of a job until it ends, unless the user does not wait. */
+  final JobSummary follow(Shell shell, String id) {
+    return shell
+        .service(Jobs.class)
+        .await(
+            id,
+            running ->
+                !noWait
+                    && ProgressReporter.printToSession(
+                        ("Job "
+                                + id
+                                + " "
+                                + Formats.words(running.state())
+                                + ": "
+                                + JobList.formatProgress(running)
+                                + ". "
+                                + running.problem())
+                            .strip()));
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.console.backup;
 
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.Backups;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,18 +69,20 @@ public final class TableImport extends JobCommand {
   @Mixin AccountOption account;
 
   @Override
-  String start(Backups backups) {
+  String start(Shell shell) {
     if ((key == null) == (definition == null)) {
       throw usageError("Specify either --key or --definition.");
     }
-    return backups.importTable(
-        new Backups.ImportRequest(
-            account.id(),
-            table,
-            path,
-            key == null ? readDefinition() : defineFromKey(),
-            csv ? delimiter : null,
-            instance));
+    return shell
+        .service(Backups.class)
+        .importTable(
+            new Backups.ImportRequest(
+                account.id(),
+                table,
+                path,
+                key == null ? readDefinition() : defineFromKey(),
+                csv ? delimiter : null,
+                instance));
   }
 
   private String readDefinition() {

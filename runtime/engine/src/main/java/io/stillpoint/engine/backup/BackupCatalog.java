@@ -134,11 +134,7 @@ public final class BackupCatalog {
         rows(location, BackupInfo.ROOT).stream()
             .map(BackupInfo::folder)
             .collect(Collectors.toSet());
-    List<String> folders =
-        store.folders(BackupInfo.ROOT).stream()
-            .flatMap(account -> store.folders(account).stream())
-            .flatMap(table -> store.folders(table).stream())
-            .toList();
+    List<String> folders = store.folders(BackupInfo.ROOT, 3);
     List<String> toCheck = new ArrayList<>(prune ? known : Set.of());
     List<String> problems = new ArrayList<>();
     int added = 0;

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
@@ -42,6 +43,8 @@ import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -63,6 +66,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class BackupService implements AutoCloseable {
   private static final Duration LEASE = Duration.ofMinutes(1);
   private static final int THREADS = 4;
+  private static final String DEPLOYMENT = "deployment";
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
   private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
 
@@ -207,6 +211,20 @@ public final class BackupService implements AutoCloseable {
 
   public BackupMaintenance maintenance() {
     return maintenance;
+  }
+
+  /** Returns the ID under which this metadata store saves its state, if it has one yet. */
+  public Optional<String> findDeployment() {
+    return new Metadata(context.registry()).get(DEPLOYMENT, "id").map(row -> row.value().utf8());
+  }
+
+  /** Like {@link #findDeployment}, but assigns a random ID if necessary. */
+  public String deployment() {
+    if (findDeployment().isEmpty()) {
+      new Metadata(context.registry())
+          .add(DEPLOYMENT, "id", Bytes.utf8(UUID.randomUUID().toString()));
+    }
+    return findDeployment().orElseThrow();
   }
 
   /** Returns the definition of a table that can be backed up or exported. */

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backup;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Slots;
@@ -17,6 +18,7 @@ import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.List;
@@ -174,6 +176,12 @@ final class LoadHandler extends BackupJobHandler {
       return CONTINUE;
     }
     TableDefinition table = target.copy().definition();
+    String saved = job().get(BackupJob.Parameter.SETTINGS);
+    if (saved != null) {
+      table =
+          RecoveredTable.withSettings(
+              table, TableDocument.decode(Bytes.utf8(saved)), context.now());
+    }
     List<IndexDefinition> indexes =
         table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
     context.control().sizes().invalidate(table.id());

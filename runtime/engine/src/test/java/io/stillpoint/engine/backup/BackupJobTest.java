@@ -172,7 +172,7 @@ class BackupJobTest extends BackupFixture {
         server.client.fails(
             "DescribeBackup",
             "{'BackupArn':'" + server.service.jobs().find(id).orElseThrow().arn() + "'}"));
-    BackupMonitor monitor = new BackupMonitor(server.service, server.engine.registry);
+    BackupMonitor monitor = new BackupMonitor(server.service, server.engine.registry, server.saver);
     assertEquals(Result.Status.WARN, monitor.execute().getStatus());
     assertEquals(List.of(), monitor.metrics());
     server.onStep = step -> {};

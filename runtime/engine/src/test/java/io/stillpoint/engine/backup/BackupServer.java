@@ -10,8 +10,10 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.impl.BackupAdmin;
+import io.stillpoint.engine.admin.impl.DisasterRecoveryAdmin;
 import io.stillpoint.engine.admin.impl.JobAdmin;
 import io.stillpoint.engine.admin.impl.SnapshotAdmin;
+import io.stillpoint.engine.admin.impl.StateSaver;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
@@ -19,6 +21,8 @@ import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.files.Digests;
 import io.stillpoint.engine.backup.snapshot.SnapshotSource;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -60,6 +64,12 @@ final class BackupServer implements AutoCloseable {
   final BackupService service;
   final BackupAdmin backups;
   final JobAdmin jobs;
+  final KeyRing keys;
+
+  /** Saves only when a test runs it. */
+  final StateSaver saver;
+
+  final DisasterRecoveryAdmin recovery;
 
   private final JobMonitor monitor;
   final Client client;
@@ -101,6 +111,10 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, settings, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
+    keys = TestKeys.ring(engine.registry, folder.resolve("keys"));
+    saver = new StateSaver(engine.backends, engine.registry, service, keys);
+    recovery =
+        new DisasterRecoveryAdmin(service, operations, engine.operations, engine.registry, keys);
     monitor = new JobMonitor(engine.registry);
     jobs = new JobAdmin(engine.registry, monitor);
     requests =
@@ -196,6 +210,7 @@ final class BackupServer implements AutoCloseable {
   @Override
   public void close() {
     requests.close();
+    saver.close();
     service.close();
     monitor.close();
     snapshots.close();

@@ -33,6 +33,16 @@ final class BackupMutants {
                 "restores a backup despite lost commits",
                 TESTS + "BackupJobTest#failsIfTargetLosesCommits",
                 "BKP-3/state")
-            .edit("backup/LoadHandler.java", "watermark.value() < loadedItems", "false"));
+            .edit("backup/LoadHandler.java", "watermark.value() < loadedItems", "false"),
+        Mutant.ofEngine(
+                "recovers a key that another deployment has revoked",
+                TESTS + "DisasterRecoveryTest#restoresKeysExceptRevokedOnes",
+                "BKP-8/revoked")
+            .edit("admin/impl/SourceSelector.java", "revoked.addAll(each.revoked());", ""),
+        Mutant.ofEngine(
+                "recovers deleted tables",
+                TESTS + "DisasterRecoveryTest#restoresLatestStateOfEachTable",
+                "BKP-8/plan")
+            .edit("admin/impl/SourceSelector.java", "&& created.isAfter(state.time())", ""));
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.format.table;
 
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.item.AttributeValue;
 import java.time.Instant;
 import java.util.Map;
@@ -27,4 +28,11 @@ public record RestoreSummary(String backupArn, String tableArn, Instant time) {
                   fields.text("backupArn"),
                   fields.text("tableArn"),
                   Instant.ofEpochMilli(fields.number("time"))));
+
+  /** The ID of the table from whose items disaster recovery has created this one. */
+  public static final TableSetting<TableId> ORIGIN =
+      new TableSetting<>(
+          "recoveredFrom",
+          id -> Map.of("table", AttributeValue.s(id.toString())),
+          fields -> TableId.of(fields.text("table")));
 }

@@ -36,9 +36,14 @@ import org.osgi.service.component.annotations.Reference;
 public final class BackupMonitor implements MetricSource, HealthCheck {
   private final BackupService service;
   private final NameRegistry registry;
+  private final StateSaver saver;
 
   @Activate
-  public BackupMonitor(@Reference BackupService service, @Reference NameRegistry registry) {
+  public BackupMonitor(
+      @Reference BackupService service,
+      @Reference NameRegistry registry,
+      @Reference StateSaver saver) {
+    this.saver = saver;
     this.service = service;
     this.registry = registry;
   }
@@ -74,6 +79,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   public Result execute() {
     Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
     problems.add(service.stores().problem());
+    problems.add(saver.problem());
     try {
       problems.addAll(failedBackups());
     } catch (StorageException | ServiceException | BackupException e) {

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backup.config;
 
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -11,11 +12,15 @@ import java.util.stream.Stream;
 /**
  * The validated backup configuration.
  *
+ * @param encryptionKeys the first encrypts the store's new files; empty for no encryption
+ * @param allowUnencrypted whether an encrypted store may also hold plain files
  * @param rate the items per second that one backup or export may read, or 0 for no limit
  * @param buckets the locations for imports and exports, by the name that clients use
  */
 public record BackupSettings(
     StoreLocation store,
+    List<SecretReference> encryptionKeys,
+    boolean allowUnencrypted,
     int gzipLevel,
     int rate,
     Map<String, Bucket> buckets,
@@ -25,7 +30,7 @@ public record BackupSettings(
 
   private static final String S3_KEYS = "endpoint|region|accessKey|secretKey";
   private static final String KEYS =
-      "gzipLevel|rate|store(\\.("
+      "gzipLevel|rate|store(\\.(encryptionKey|allowUnencrypted|"
           + S3_KEYS
           + "))?|bucket\\.[\\w.-]+\\.(location|accounts|"
           + S3_KEYS
@@ -59,6 +64,8 @@ public record BackupSettings(
     }
     return new BackupSettings(
         store,
+        encryptionKeys(configuration, values),
+        values.flag(EncryptedStore.PLAIN_SETTING),
         level,
         rate,
         names(keys, "bucket.")
@@ -66,6 +73,20 @@ public record BackupSettings(
                 Collectors.toUnmodifiableMap(
                     name -> name, name -> bucket("bucket." + name, values, dataFolder, store))),
         names(keys, "schedule.").map(name -> Schedule.parse(name, values)).toList());
+  }
+
+  private static List<SecretReference> encryptionKeys(
+      Map<String, ?> configuration, InstanceConfiguration values) {
+    String key = EncryptedStore.KEY_SETTING;
+    List<SecretReference> secrets =
+        Stream.of(values.text(key, "").split(" *, *"))
+            .filter(text -> !text.isEmpty())
+            .map(text -> SecretReference.parse(key, text))
+            .toList();
+    if (secrets.isEmpty() && configuration.containsKey(key)) {
+      throw new IllegalArgumentException(key + " is empty; remove it to write unencrypted files");
+    }
+    return secrets;
   }
 
   private static Bucket bucket(

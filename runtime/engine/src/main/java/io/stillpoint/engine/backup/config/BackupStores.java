@@ -97,12 +97,13 @@ public final class BackupStores {
    * Returns the currently configured backup store. Callers should not keep it beyond one operation.
    */
   public BackupStore store() {
-    return open(settings().store());
+    return openStore(settings());
   }
 
   /** Returns the backup store, provided that it still has the given {@link StoreLocation#text}. */
   public BackupStore store(String location) {
-    StoreLocation current = settings().store();
+    BackupSettings configured = settings();
+    StoreLocation current = configured.store();
     if (!current.text().equals(location)) {
       throw new BackupException(
           "The job uses the store '"
@@ -113,7 +114,11 @@ public final class BackupStores {
           true,
           null);
     }
-    return open(current);
+    return openStore(configured);
+  }
+
+  private BackupStore openStore(BackupSettings from) {
+    return new EncryptedStore(open(from.store()), from.encryptionKeys(), from.allowUnencrypted());
   }
 
   /** Returns a bucket that the operator has opened to an account. */

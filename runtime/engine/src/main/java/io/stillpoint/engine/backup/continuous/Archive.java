@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.backup.files.ChecksummedJson;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -108,23 +109,11 @@ record Archive(String id, long version, TableDefinition table, Instant latest, L
         .name("generations")
         .array();
     cycles.forEach(cycle -> cycle.write(body));
-    Bytes content = body.endArray().endObject().toBytes();
-    return out.object()
-        .member("format", FORMAT)
-        .member("sha256", content.sha256().hex())
-        .member("content", content.utf8())
-        .endObject();
+    return ChecksummedJson.write(out, FORMAT, body.endArray().endObject().toBytes());
   }
 
   static Archive read(JsonFields envelope) {
-    if (envelope.number("format") != FORMAT) {
-      throw new IllegalArgumentException("this version reads only format " + FORMAT);
-    }
-    Bytes content = Bytes.utf8(envelope.text("content"));
-    if (!content.sha256().hex().equals(envelope.text("sha256"))) {
-      throw new IllegalArgumentException("its checksum does not match");
-    }
-    JsonFields in = JsonFields.parse(content);
+    JsonFields in = ChecksummedJson.read(envelope, FORMAT);
     return new Archive(
         in.text("id"),
         in.number("version"),

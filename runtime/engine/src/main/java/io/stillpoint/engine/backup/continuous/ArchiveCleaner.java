@@ -1,9 +1,12 @@
 package io.stillpoint.engine.backup.continuous;
 
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import java.time.Instant;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,17 +23,22 @@ final class ArchiveCleaner {
    * @param active the folders of archives that still grow, however far they trail
    */
   static void clean(BackupStore store, Set<String> active, Instant now) {
-    List<String> folders =
-        store.folders(Archive.ROOT).stream()
-            .flatMap(account -> store.folders(account).stream())
-            .flatMap(table -> store.folders(table).stream())
-            .toList();
-    for (String folder : folders) {
+    // The recovery period of a lost deployment's tables stops at its last save.
+    Map<TableId, Instant> lastSeen = new HashMap<>();
+    for (SavedState state : SavedState.loadAll(store)) {
+      state.tables().forEach(table -> lastSeen.put(table.id(), state.time()));
+    }
+    for (String folder : store.folders(Archive.ROOT, 3)) {
       try {
         Archive.load(store, folder)
             .ifPresent(
                 archive ->
-                    clean(store, archive, archive.isExpired(now) && !active.contains(folder)));
+                    clean(
+                        store,
+                        archive,
+                        archive.isExpired(now)
+                            && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
+                            && !active.contains(folder)));
       } catch (BackupException e) {
         LOG.warn("Cannot delete the expired files of {}: {}", folder, e.getMessage());
       }

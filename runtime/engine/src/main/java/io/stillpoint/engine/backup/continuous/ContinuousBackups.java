@@ -12,6 +12,7 @@ import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,14 @@ public final class ContinuousBackups implements AutoCloseable {
    * @param problem why the last pass failed, or empty
    */
   public record Status(TableDefinition table, Duration lag, String problem) {}
+
+  /**
+   * An archive in the store.
+   *
+   * @param window null if the manifest is damaged; only the end if the recovery period has passed
+   * @param problem says which of these applies, or is empty
+   */
+  public record Stored(String folder, @Nullable RecoveryWindow window, String problem) {}
 
   public ContinuousBackups(
       BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
@@ -91,6 +101,41 @@ public final class ContinuousBackups implements AutoCloseable {
       }
     }
     return windows;
+  }
+
+  /**
+   * Reads all archives that have a complete base copy, by account, table and age. Blocks.
+   *
+   * @throws BackupException if the store fails
+   */
+  public List<Stored> list() {
+    BackupStore store = stores.store();
+    List<Stored> found = new ArrayList<>();
+    for (String folder : store.folders(Archive.ROOT, 3)) {
+      try {
+        Archive.load(store, folder)
+            .filter(archive -> archive.cycleAt(archive.latest()) >= 0)
+            .ifPresent(archive -> found.add(describe(archive)));
+      } catch (BackupException e) {
+        if (e.isRetryable()) {
+          throw e;
+        }
+        found.add(new Stored(folder, null, Throwables.message(e)));
+      }
+    }
+    return found;
+  }
+
+  private Stored describe(Archive archive) {
+    String folder = archive.folder();
+    return archive
+        .window(clock.instant())
+        .map(window -> new Stored(folder, window, ""))
+        .orElse(
+            new Stored(
+                folder,
+                new RecoveryWindow(folder, archive.table(), archive.latest(), archive.latest()),
+                "The recovery period has passed. Only backup:restore --all can use it."));
   }
 
   /**

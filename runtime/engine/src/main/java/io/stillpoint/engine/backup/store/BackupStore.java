@@ -29,6 +29,13 @@ public interface BackupStore {
    */
   List<String> folders(String folder);
 
+  /** Returns the sorted prefixes that are {@code depth} levels below a folder. */
+  default List<String> folders(String folder, int depth) {
+    return depth == 0
+        ? List.of(folder)
+        : folders(folder).stream().flatMap(child -> folders(child, depth - 1).stream()).toList();
+  }
+
   /** Deletes an object if it exists. */
   void delete(String key);
 

@@ -186,30 +186,45 @@ public final class KeyRing {
    * @throws ServiceException if the name is in use or the master key is unusable
    */
   public <T> T create(String account, Grant grant, BiFunction<StoredKey, String, T> result) {
+    String id = "SP" + MasterKey.random(ID_BYTES).hex().toUpperCase(Locale.ROOT);
+    String secret = MasterKey.random(SECRET_BYTES).hex();
+    return result.apply(
+        add(new StoredKey(id, account, grant, Instant.now(), Bytes.EMPTY, 0), secret), secret);
+  }
+
+  /** Stores a key with a secret, as {@link #create} does. Returns it without the secret. */
+  StoredKey add(StoredKey key, String secret) {
     return locked(
         deadline -> {
           List<StoredKey> keys = load(deadline);
           Optional<StoredKey> previous =
-              keys.stream().filter(key -> key.name().equals(grant.keyName())).findAny();
+              keys.stream().filter(other -> other.name().equals(key.name())).findAny();
           if (previous.isPresent() && !previous.get().isRevoked()) {
             throw ServiceException.validation(
                 "The key '"
-                    + grant.keyName()
+                    + key.name()
                     + "' exists. Choose another name, or run key:revoke first.");
           }
-          String id = "SP" + MasterKey.random(ID_BYTES).hex().toUpperCase(Locale.ROOT);
-          String secret = MasterKey.random(SECRET_BYTES).hex();
-          StoredKey key =
+          long revision = previous.map(StoredKey::revision).orElse(0L);
+          StoredKey row =
               new StoredKey(
-                  id,
-                  account,
-                  grant,
-                  Instant.now(),
-                  Bytes.EMPTY,
-                  previous.map(StoredKey::revision).orElse(0L));
-          store(sharedMasterKey(keys).encrypt(key, secret), deadline);
-          return result.apply(key, secret);
+                  key.id(), key.account(), key.grant(), key.created(), Bytes.EMPTY, revision);
+          store(sharedMasterKey(keys).encrypt(row, secret), deadline);
+          return row;
         });
+  }
+
+  /** Adds to the IDs that the next refresh treats as revoked, and returns them all. */
+  Set<String> addRevoked(Set<String> ids) {
+    return locked(
+        deadline -> {
+          revoked.addAll(ids);
+          return Set.copyOf(revoked);
+        });
+  }
+
+  KeyFolder folder() {
+    return folder;
   }
 
   /**

@@ -81,7 +81,7 @@ final class MasterKey {
     return new Credential(key, secret(key));
   }
 
-  private String secret(StoredKey key) throws IOException {
+  String secret(StoredKey key) throws IOException {
     Bytes stored = key.encryptedSecret();
     if (stored.length() <= NONCE_BYTES + TAG_BITS / Byte.SIZE) {
       throw new IOException("its secret is truncated");

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.dynamodb.backup;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.BackupCatalog;
 import io.stillpoint.engine.backup.BackupCatalog.Backup;
 import io.stillpoint.engine.backup.BackupJob;
@@ -158,15 +159,21 @@ public final class BackupOperations {
     RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
     return Call.control(
         List.of(request.source(), request.target().table()),
-        (deadline, memory) -> {
-          RecoveryWindow window = continuous.forRestore(caller, request, deadline);
-          Instant time = Objects.requireNonNullElse(request.time(), window.latest());
-          String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
-          BackupJob job =
-              planRestore(window.table(), request.target(), new RestoreSummary("", arn, time));
-          return describeRestored(
-              startRestore(job.with(Parameter.SOURCE, window.source(time)), null));
-        });
+        (deadline, memory) -> describeRestored(restore(caller.account(), request, null, deadline)));
+  }
+
+  /** Starts a point-in-time restore. A null instance selects the configured placement. */
+  public BackupJob restore(
+      String account,
+      RestoreTableToPointInTime request,
+      @Nullable String instance,
+      Deadline deadline) {
+    RecoveryWindow window = continuous.forRestore(account, request, deadline);
+    Instant time = Objects.requireNonNullElse(request.time(), window.latest());
+    String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
+    BackupJob job =
+        planRestore(window.table(), request.target(), new RestoreSummary("", arn, time));
+    return startRestore(job.with(Parameter.SOURCE, window.source(time)), instance);
   }
 
   private Call restoreTable(Caller caller, Json.Obj json) {

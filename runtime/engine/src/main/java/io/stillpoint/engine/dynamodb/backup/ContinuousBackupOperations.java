@@ -66,7 +66,7 @@ final class ContinuousBackupOperations {
     TableRef ref = DescribeContinuousBackups.from(json).table();
     return Call.control(
         List.of(ref),
-        (deadline, memory) -> description(find(caller, ref, deadline), Duration.ZERO));
+        (deadline, memory) -> description(find(caller.account(), ref, deadline), Duration.ZERO));
   }
 
   private Call update(Caller caller, Json.Obj json) {
@@ -74,7 +74,7 @@ final class ContinuousBackupOperations {
     return Call.control(
         List.of(request.table()),
         (deadline, memory) -> {
-          find(caller, request.table(), deadline);
+          find(caller.account(), request.table(), deadline);
           if (request.enabled()) {
             service.requireSharedStore();
           }
@@ -211,15 +211,15 @@ final class ContinuousBackupOperations {
    * Returns the window for a restore. Earlier tables with the source's name count, and the source
    * need not exist or be available.
    */
-  RecoveryWindow forRestore(Caller caller, RestoreTableToPointInTime request, Deadline deadline) {
+  RecoveryWindow forRestore(String account, RestoreTableToPointInTime request, Deadline deadline) {
     TableRef ref = request.source();
     List<RecoveryWindow> windows = new ArrayList<>();
-    if (ref.account() == null || ref.account().equals(caller.account())) {
-      windows.addAll(windows(caller.account(), ref.name()));
+    if (ref.account() == null || ref.account().equals(account)) {
+      windows.addAll(windows(account, ref.name()));
     }
     TableDefinition current;
     try {
-      current = find(caller, ref, deadline);
+      current = find(account, ref, deadline);
     } catch (ServiceException | StorageException e) {
       if (windows.isEmpty()) {
         throw e;
@@ -271,9 +271,9 @@ final class ContinuousBackupOperations {
         .collect(Collectors.joining(", "));
   }
 
-  private TableDefinition find(Caller caller, TableRef ref, Deadline deadline) {
+  private TableDefinition find(String account, TableRef ref, Deadline deadline) {
     try {
-      return tables.find(caller.account(), ref, deadline).definition();
+      return tables.find(account, ref, deadline).definition();
     } catch (ServiceException e) {
       throw e.type() == ErrorType.RESOURCE_NOT_FOUND
           ? new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name())

@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.files.ItemSource;
+import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
@@ -234,6 +235,13 @@ class ArchiverTest {
     clock.advance(Duration.ofDays(4));
     ArchiveCleaner.clean(stores.store(), Set.of(archive.folder()), clock.instant());
     assertRestores(days.get(6));
+    // The archive of a lost deployment waits for its recovery.
+    SavedState.Table saved = new SavedState.Table(archive.table().id(), "", "", "", null);
+    new SavedState("lost", archive.latest(), List.of(saved), Map.of(), Set.of())
+        .save(stores.store());
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+    assertRestores(days.get(6));
+    stores.store().delete("deployments/lost.json");
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
     assertEquals(List.of(), stores.store().list(Archive.ROOT));
   }

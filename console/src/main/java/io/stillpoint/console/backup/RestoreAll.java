@@ -1,0 +1,148 @@
+package io.stillpoint.console.backup;
+
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.ProgressReporter;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.DisasterRecovery;
+import io.stillpoint.engine.admin.DisasterRecovery.Action;
+import io.stillpoint.engine.admin.DisasterRecovery.KeyStep;
+import io.stillpoint.engine.admin.DisasterRecovery.Plan;
+import io.stillpoint.engine.admin.DisasterRecovery.TableStep;
+import io.stillpoint.engine.admin.JobSummary;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The options and the work of {@code backup:restore --all}. */
+final class RestoreAll {
+  @Option(
+      names = "--all",
+      description = "Plan the restore of all tables, settings and access keys.")
+  boolean selected;
+
+  @Option(names = "--yes", description = "With --all: carry out the plan.")
+  boolean confirmed;
+
+  @Option(
+      names = "--resume-ttl",
+      description =
+          "With --all --yes: enable TTL again, which deletes the items that have expired.")
+  boolean resumeTtl;
+
+  @Option(
+      names = "--master-key-file",
+      paramLabel = "FILE",
+      description = "With --all: the absolute path of the lost server's keys/master.key.")
+  Path masterKey;
+
+  @Option(
+      names = "--from",
+      paramLabel = "DEPLOYMENT",
+      description = "With --all: the deployment, if several have used the store.")
+  String deployment;
+
+  @Option(names = "--deleted", description = "With --all: include the tables that were deleted.")
+  boolean deleted;
+
+  boolean hasOptions() {
+    return confirmed || resumeTtl || deleted || masterKey != null || deployment != null;
+  }
+
+  String execute(Shell shell, String instance, JobCommand command) {
+    if (masterKey != null && !masterKey.isAbsolute()) {
+      throw CommandException.usageError(
+          "Give the absolute path of the master key: the server reads it.");
+    }
+    DisasterRecovery recovery = shell.service(DisasterRecovery.class);
+    var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted);
+    Plan plan = recovery.plan(request);
+    if (plan.tables().isEmpty() && plan.keys().isEmpty()) {
+      throw CommandException.failed(
+          "The backup store holds nothing to restore. Check store= in etc/io.stillpoint.backup.cfg.");
+    }
+    if (!confirmed) {
+      return command.output.render(
+          plan,
+          shown -> format(shown) + "\nNothing was changed. Add --yes to carry out this plan.");
+    }
+    if (!command.output.isJson()) {
+      ProgressReporter.printToSession(format(plan) + "\n");
+    }
+    List<String> failures = finish(shell, recovery.start(request), command);
+    if (resumeTtl) {
+      recovery.resumeTtl(request);
+    }
+    String result = command.output.render(recovery.plan(request), RestoreAll::format);
+    if (!failures.isEmpty()) {
+      throw CommandException.failedWithOutput(
+          result,
+          "Not restored. Remove the causes, and repeat the command:\n"
+              + String.join("\n", failures));
+    }
+    return result;
+  }
+
+  /** Follows the jobs, and returns a line for each table or key that was not restored. */
+  private static List<String> finish(Shell shell, Plan started, JobCommand command) {
+    List<String> failures = new ArrayList<>();
+    for (TableStep table : started.tables()) {
+      if (table.action() == Action.BLOCKED) {
+        failures.add(table.table() + ": " + table.note());
+      } else if (table.action() == Action.RESTORING) {
+        JobSummary job = command.follow(shell, table.job());
+        if (job.finished() && !job.state().equals("COMPLETED")) {
+          failures.add(table.table() + ": " + job.problem());
+        }
+      }
+    }
+    started.keys().stream()
+        .filter(key -> key.action() == Action.BLOCKED)
+        .forEach(key -> failures.add("Key " + key.name() + ": " + key.note()));
+    return failures;
+  }
+
+  private static String format(Plan plan) {
+    TextTable tables = new TextTable("ACCOUNT", "TABLE", "ACTION", "DATA", "INSTANCE", "SETTINGS");
+    List<String> notes = new ArrayList<>();
+    for (TableStep table : plan.tables()) {
+      String kind = table.source().startsWith("backups/") ? "backup of " : "archive at ";
+      tables.row(
+          table.account(),
+          table.table(),
+          Formats.words(table.action().name()),
+          table.time() == null ? "" : kind + Formats.time(table.time()),
+          table.instance(),
+          String.join(", ", table.settings()));
+      if (!table.note().isEmpty()) {
+        notes.add(table.table() + ": " + table.note());
+      }
+      if (!table.pausedTtl().isEmpty() && table.action() != Action.BLOCKED) {
+        notes.add(
+            "%s: TTL on '%s' stays off until you add --resume-ttl."
+                .formatted(table.table(), table.pausedTtl()));
+      }
+    }
+    TextTable keys = new TextTable("KEY", "ACTION", "NOTE");
+    for (KeyStep key : plan.keys()) {
+      keys.row(key.name(), Formats.words(key.action().name()), key.note());
+    }
+    return Stream.of(
+            plan.deployment() == null
+                ? "The store has no saved state, so this plan has no keys and may include deleted tables."
+                : "Deployment "
+                    + plan.deployment()
+                    + ", last saved "
+                    + Formats.time(plan.saved())
+                    + ".",
+            tables.toString(),
+            String.join("\n", notes),
+            plan.keys().isEmpty() ? "" : keys.toString())
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("\n\n"));
+  }
+}

@@ -1,0 +1,106 @@
+package io.stillpoint.engine.admin;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores from the backup store alone (BKP-8). Methods block and throw {@link AdminException}.
+ * Thread-safe.
+ */
+@org.osgi.annotation.versioning.ProviderType
+public interface DisasterRecovery {
+  /**
+   * Describes an archive for point-in-time recovery.
+   *
+   * @param earliest the first restorable time; like {@code latest}, null if the archive is damaged
+   * @param problem why the archive is of limited use, or empty
+   */
+  record Archive(
+      String account,
+      String table,
+      @Nullable Instant earliest,
+      @Nullable Instant latest,
+      String folder,
+      String problem) {}
+
+  /**
+   * Selects what to recover.
+   *
+   * @param deployment the ID of a saved state; null if there is only one candidate
+   * @param instance null for each table's former instance, or else the configured placement
+   * @param masterKey the absolute path of the lost master key; null to try this server's
+   * @param unlisted whether to include the tables that the deployment did not have at its last save
+   */
+  record Request(
+      @Nullable String deployment,
+      @Nullable String instance,
+      @Nullable Path masterKey,
+      boolean unlisted) {}
+
+  /** What recovery does with a table or key. BLOCKED needs the operator; SKIP may not. */
+  enum Action {
+    RESTORE,
+    RESTORING,
+    RESTORED,
+    SKIP,
+    BLOCKED
+  }
+
+  /**
+   * The plan for one table. Strings are empty where they do not apply.
+   *
+   * @param source the folder of the backup or archive
+   * @param time the time of the data, or null
+   * @param settings the names of the settings that a DynamoDB restore would leave out
+   * @param pausedTtl the TTL attribute, while TTL awaits {@link #resumeTtl}
+   * @param job the ID for {@link Jobs}, while RESTORING
+   */
+  record TableStep(
+      String account,
+      String table,
+      Action action,
+      String source,
+      @Nullable Instant time,
+      String instance,
+      List<String> settings,
+      String pausedTtl,
+      String job,
+      String note) {}
+
+  /** The plan for one access key. */
+  record KeyStep(String name, Action action, String note) {}
+
+  /** What remains to do. The deployment and its last save are null if the store has no state. */
+  record Plan(
+      @Nullable String deployment,
+      @Nullable Instant saved,
+      List<TableStep> tables,
+      List<KeyStep> keys) {}
+
+  /** Returns the archives of all accounts, including those of deleted tables. */
+  List<Archive> archives();
+
+  /**
+   * Starts a restore as RestoreTableToPointInTime does, and returns the ID of its job.
+   *
+   * @param time null for the latest restorable time
+   * @param instance null for the configured placement
+   */
+  String restoreToTime(
+      String account,
+      String table,
+      @Nullable Instant time,
+      String target,
+      @Nullable String instance);
+
+  /** Compares the store with this server, and changes nothing. */
+  Plan plan(Request request);
+
+  /** Starts the restores of the plan, and restores its keys. Replaces nothing; may be repeated. */
+  Plan start(Request request);
+
+  /** Enables TTL on the RESTORED tables that had it, which deletes their expired items. */
+  void resumeTtl(Request request);
+}

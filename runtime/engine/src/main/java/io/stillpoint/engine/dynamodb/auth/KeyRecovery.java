@@ -1,0 +1,108 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.config.SecretReference;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts access keys to and from their saved form, in which the secrets stay encrypted. Methods
+ * block, and fail as those of {@link KeyRing} do.
+ */
+public record KeyRecovery(KeyRing ring) {
+  /** What a restore does with a saved key. */
+  public enum Outcome {
+    RESTORE,
+    PRESENT,
+    REVOKED,
+    NAME_TAKEN,
+    NO_AUTH,
+    NEEDS_MASTER_KEY
+  }
+
+  /** Returns the rows of the active keys, by name. */
+  public Map<String, String> activeRows() {
+    return ring.refresh().stream()
+        .filter(key -> !key.isRevoked())
+        .collect(Collectors.toMap(StoredKey::name, key -> key.encode().utf8()));
+  }
+
+  /** Returns the IDs of all keys that this server has seen revoked. */
+  public Set<String> revoked() {
+    return ring.addRevoked(Set.of());
+  }
+
+  /**
+   * Decides what to do with each saved key, by name. Restored secrets are encrypted under this
+   * server's master key.
+   *
+   * @param masterKey the file of the master key of the rows; null to try only this server's
+   * @param apply whether to store the keys and revocations
+   * @throws ServiceException if the given master key decrypts none of the keys
+   */
+  public Map<String, Outcome> restore(
+      Map<String, String> rows, Set<String> revoked, @Nullable Path masterKey, boolean apply) {
+    List<StoredKey> saved =
+        rows.entrySet().stream()
+            .map(
+                row ->
+                    new VersionedRow(
+                        KeyRows.COLLECTION, row.getKey(), 1, Bytes.utf8(row.getValue())))
+            .map(StoredKey::decode)
+            .toList();
+    MasterKey given = masterKey == null ? null : read(masterKey, saved);
+    Set<String> banned = new HashSet<>(revoked);
+    banned.addAll(ring.addRevoked(apply ? revoked : Set.of()));
+    List<StoredKey> present = ring.refresh().stream().filter(key -> !key.isRevoked()).toList();
+    Map<String, Outcome> outcomes = new TreeMap<>();
+    for (StoredKey key : saved) {
+      Optional<String> secret = secret(key, given);
+      Outcome outcome = secret.isPresent() ? Outcome.RESTORE : Outcome.NEEDS_MASTER_KEY;
+      if (banned.contains(key.id())) {
+        outcome = Outcome.REVOKED;
+      } else if (present.stream().anyMatch(other -> other.id().equals(key.id()))) {
+        outcome = Outcome.PRESENT;
+      } else if (present.stream().anyMatch(other -> other.name().equals(key.name()))) {
+        outcome = Outcome.NAME_TAKEN;
+      } else if (ring.isNoAuth()) {
+        outcome = Outcome.NO_AUTH;
+      } else if (apply) {
+        secret.ifPresent(text -> ring.add(key, text));
+      }
+      outcomes.put(key.name(), outcome);
+    }
+    return outcomes;
+  }
+
+  private static MasterKey read(Path file, List<StoredKey> saved) {
+    try {
+      MasterKey master = new MasterKey(SecretReference.parse("masterKey", "file:" + file));
+      if (!saved.isEmpty() && saved.stream().noneMatch(master::protects)) {
+        throw new IOException("the saved access keys are encrypted under another one");
+      }
+      return master;
+    } catch (IOException e) {
+      throw ServiceException.validation("Cannot use the master key: " + e.getMessage() + ".");
+    }
+  }
+
+  private Optional<String> secret(StoredKey key, @Nullable MasterKey given) {
+    try {
+      return Optional.of(
+          (given != null && given.protects(key) ? given : ring.folder().masterKey(key))
+              .secret(key));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

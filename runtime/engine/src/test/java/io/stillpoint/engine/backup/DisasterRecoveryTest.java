@@ -1,0 +1,334 @@
+package io.stillpoint.engine.backup;
+
+import static io.stillpoint.engine.backup.BackupServer.assertContains;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.DisasterRecovery.Action;
+import io.stillpoint.engine.admin.DisasterRecovery.Plan;
+import io.stillpoint.engine.admin.DisasterRecovery.Request;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.dynamodb.auth.TestKeys;
+import io.stillpoint.engine.request.Grant;
+import io.stillpoint.engine.request.Role;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TimeToLive;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Loses deployments, and recovers them on new servers from the store alone. */
+@Tag("BKP-8")
+class DisasterRecoveryTest {
+  private static final Request ALL = new Request(null, null, null, false);
+
+  @TempDir Path folder;
+  private final Map<BackupServer, TestBackend> running = new HashMap<>();
+  private final Map<String, String> settings = new HashMap<>();
+
+  @AfterEach
+  void stop() {
+    List.copyOf(running.keySet()).forEach(this::lose);
+  }
+
+  private BackupServer start(String name) {
+    TestBackend backend = TestBackend.inMemory();
+    BackupServer server = new BackupServer(folder.resolve(name), backend);
+    settings.put("store", folder.resolve("store").toString());
+    server.context.stores().configure(settings);
+    running.put(server, backend);
+    return server;
+  }
+
+  private void lose(BackupServer server) {
+    server.close();
+    running.remove(server).close();
+  }
+
+  private void saveAndLose(BackupServer server) {
+    server.saver.run();
+    assertEquals("", server.saver.problem());
+    lose(server);
+  }
+
+  private static String backUp(BackupServer server, String table) {
+    return server.expect(server.backups.create(ACCOUNT, table, "test", 0), "COMPLETED").id();
+  }
+
+  private static void createAndBackUp(BackupServer server, String table, int items) {
+    server.createTable(table, items, 1);
+    backUp(server, table);
+  }
+
+  private static void delete(BackupServer server, String table) {
+    server.client.ok("DeleteTable", "{'TableName':'" + table + "'}");
+    server.awaitAbsent(table);
+  }
+
+  private static void enableRecovery(BackupServer server, String table) {
+    server.client.ok(
+        "UpdateContinuousBackups",
+        "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true,'RecoveryPeriodInDays':1}}"
+            .formatted(table));
+  }
+
+  private static Instant archive(BackupServer server, String table) {
+    Instant now = server.service.now();
+    TableDefinition definition = definition(server, table);
+    await(
+        "the archive is current",
+        () -> {
+          server.service.continuous().wake();
+          server.service.continuous().archiveNow(definition);
+          return server.service.continuous().windows(ACCOUNT, table).stream()
+              .anyMatch(w -> w.table().id().equals(definition.id()) && w.latest().isAfter(now));
+        });
+    return server.service.continuous().windows(ACCOUNT, table).get(0).latest();
+  }
+
+  private static TableDefinition definition(BackupServer server, String table) {
+    return TableDocument.decode(server.stored(table).document());
+  }
+
+  private static String key(BackupServer server, String name) {
+    return server.keys.create(
+        ACCOUNT, new Grant(name, Role.ADMIN, List.of()), (key, secret) -> key.id());
+  }
+
+  private static Plan recover(BackupServer server, Request request) {
+    server.recovery.start(request);
+    server.awaitIdle();
+    return server.recovery.plan(request);
+  }
+
+  private static void assertActions(String expected, Plan plan) {
+    assertEquals(
+        expected,
+        plan.tables().stream()
+            .map(step -> step.table() + "=" + step.action())
+            .collect(Collectors.joining(" ")),
+        () -> "[BKP-8/plan] " + plan);
+  }
+
+  private static void assertItems(int items, BackupServer server, String table) {
+    assertEquals(items + 1, server.contents(table).size(), table);
+  }
+
+  @Test
+  void restoresLatestStateOfEachTable() {
+    BackupServer lost = start("lost");
+    for (String table : List.of("Deleted", "Reused", "Both", "Emptied")) {
+      createAndBackUp(lost, table, 1);
+    }
+    Stream.of("Deleted", "Reused", "Emptied").forEach(table -> delete(lost, table));
+    createAndBackUp(lost, "Reused", 2);
+    lost.createTable("Emptied", 0, 1);
+    enableRecovery(lost, "Both");
+    lost.put("Both", 7, "only in the archive");
+    archive(lost, "Both");
+    List<String> both = lost.contents("Both");
+    lost.saver.run();
+    createAndBackUp(lost, "Late", 3);
+    lose(lost);
+
+    BackupServer next = start("next");
+    next.engine.clock.advance(Duration.ofDays(3));
+    assertActions(
+        "Both=RESTORE Deleted=SKIP Emptied=SKIP Late=RESTORE Reused=RESTORE",
+        next.recovery.plan(ALL));
+    assertEquals("{'TableNames':[]}", next.client.ok("ListTables", "{}"));
+    assertActions(
+        "Both=RESTORED Deleted=SKIP Emptied=SKIP Late=RESTORED Reused=RESTORED",
+        recover(next, ALL));
+    assertEquals(both, next.contents("Both"));
+    assertItems(2, next, "Reused");
+    assertItems(3, next, "Late");
+    recover(next, new Request(null, null, null, true));
+    assertItems(1, next, "Deleted");
+  }
+
+  @Test
+  @Tag("BKP-9")
+  void restoresSettingsFromEncryptedStore() throws IOException {
+    Path secret = Files.writeString(folder.resolve("backup.key"), "k".repeat(32));
+    settings.put("store.encryptionKey", "file:" + secret);
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 2);
+    enableRecovery(lost, "Music");
+    Instant early = archive(lost, "Music");
+    lost.put("Music", 2, "later");
+    archive(lost, "Music");
+    // The store has none of these settings but in the saved state.
+    lost.service.continuous().close();
+    lost.client.ok(
+        "UpdateTimeToLive",
+        "{'TableName':'Music','TimeToLiveSpecification':{'Enabled':true,'AttributeName':'ttl'}}");
+    lost.client.ok(
+        "TagResource",
+        "{'ResourceArn':'arn:aws:dynamodb:%s:%s:table/Music','Tags':[{'Key':'a','Value':'b'}]}"
+            .formatted(EngineSettings.DEFAULT.region(), ACCOUNT));
+    lost.client.ok(
+        "UpdateTable",
+        "{'TableName':'Music','StreamSpecification':{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'}}");
+    lost.engine.awaitStatus("Music", "ACTIVE");
+    lost.client.ok("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}");
+    saveAndLose(lost);
+
+    Files.writeString(secret, "w".repeat(32));
+    BackupServer next = start("next");
+    assertContains(
+        "another key",
+        assertThrows(AdminException.class, () -> next.recovery.plan(ALL)).getMessage());
+    key(next, "operator");
+    next.saver.run();
+    assertContains("another key", next.saver.problem());
+    Files.writeString(secret, "k".repeat(32));
+
+    assertEquals("Music", next.recovery.archives().get(0).table());
+    next.expect(next.recovery.restoreToTime(ACCOUNT, "Music", early, "Early", null), "COMPLETED");
+    assertItems(2, next, "Early");
+    assertFalse(ChangeLogSettings.of(definition(next, "Early")).isRecording());
+
+    assertEquals("ttl", recover(next, ALL).tables().get(0).pausedTtl());
+    TableDefinition table = definition(next, "Music");
+    assertEquals(
+        List.of("tags", "stream", "point-in-time recovery", "deletion protection"),
+        RecoveredTable.describeSettings(table));
+    assertEquals(Optional.empty(), table.setting(TimeToLive.SETTING));
+    next.recovery.resumeTtl(ALL);
+    assertEquals(
+        "ttl", definition(next, "Music").setting(TimeToLive.SETTING).orElseThrow().attribute());
+
+    next.put("Music", 3, "after the recovery");
+    archive(next, "Music");
+    next.expect(next.recovery.restoreToTime(ACCOUNT, "Music", null, "Again", null), "COMPLETED");
+    assertItems(4, next, "Again");
+  }
+
+  @Test
+  void restoresKeysExceptRevokedOnes() throws IOException {
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 1);
+    String app = key(lost, "app");
+    key(lost, "revoked");
+    key(lost, "taken");
+    lost.saver.run();
+    lost.keys.revoke("revoked");
+    saveAndLose(lost);
+
+    // A new server saves its own state before the recovery.
+    BackupServer next = start("next");
+    String own = key(next, "taken");
+    next.saver.run();
+    Path wrong = Files.writeString(folder.resolve("wrong.key"), "w".repeat(32));
+    assertThrows(
+        AdminException.class, () -> next.recovery.start(new Request(null, null, wrong, false)));
+    assertActions("Music=RESTORE", next.recovery.plan(ALL));
+    assertEquals(Action.SKIP, recover(next, ALL).keys().get(0).action());
+    Path master = folder.resolve("lost/keys/master.key");
+    Plan plan = recover(next, new Request(null, null, master, false));
+    assertEquals(
+        List.of(Action.RESTORED, Action.BLOCKED),
+        plan.keys().stream().map(k -> k.action()).toList());
+    assertEquals(Set.of(app, own), TestKeys.usable(next.keys));
+    next.keys.revoke("app");
+    next.saver.run();
+    String second = next.service.deployment();
+    lose(next);
+
+    BackupServer third = start("third");
+    assertContains(
+        second, assertThrows(AdminException.class, () -> third.recovery.plan(ALL)).getMessage());
+    // The second deployment never backed up its recovered table.
+    assertActions("Music=RESTORED", recover(third, new Request(second, null, null, false)));
+    recover(third, new Request(plan.deployment(), null, master, false));
+    assertEquals(
+        List.of("taken"),
+        third.keys.refresh().stream().map(k -> k.name()).toList(),
+        "[BKP-8/revoked]");
+  }
+
+  @Test
+  void separatesDeploymentsAndReplacesMissingInstance() {
+    BackupServer lost = start("lost");
+    try (TestBackend far = TestBackend.inMemory()) {
+      lost.engine.addAndAwait("far", far);
+      createAndBackUp(lost, "Music", 1);
+      lost.expect(lost.backups.restore("test", "Moved", "far"), "COMPLETED");
+      enableRecovery(lost, "Moved");
+
+      await("it is archived", () -> !lost.recovery.archives().isEmpty());
+      lost.saver.run();
+      String id = lost.service.deployment();
+      lose(lost);
+      BackupServer other = start("other");
+      createAndBackUp(other, "Music", 2);
+      createAndBackUp(other, "Other", 1);
+      saveAndLose(other);
+
+      BackupServer next = start("next");
+      assertActions(
+          "Moved=BLOCKED Music=BLOCKED Other=SKIP",
+          next.recovery.plan(new Request(id, "gone", null, false)));
+      Request request = new Request(id, null, null, false);
+      assertContains("was on 'far'", next.recovery.plan(request).tables().get(0).note());
+      assertActions("Moved=RESTORED Music=RESTORED Other=SKIP", recover(next, request));
+      assertItems(1, next, "Music");
+    }
+  }
+
+  @Test
+  void continuesAfterInterruptionAndReplacesNothing() throws IOException {
+    BackupServer lost = start("lost");
+    Stream.of("Damaged", "Music", "Taken").forEach(table -> createAndBackUp(lost, table, 2));
+    Path damaged =
+        folder.resolve("store/" + BackupInfo.folder(ACCOUNT, "Damaged", backUp(lost, "Damaged")));
+    Files.writeString(damaged.resolve(Manifest.FILE), "{");
+    // No state is saved, as in a store that an earlier version wrote.
+    lose(lost);
+
+    BackupServer next = start("next");
+    next.createTable("Taken", 1, 1);
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    next.onStep = step -> resume.join();
+    try {
+      String job = next.recovery.start(ALL).tables().get(1).job();
+      next.saver.run();
+      Plan again = next.recovery.start(ALL);
+      assertActions("Damaged=BLOCKED Music=RESTORING Taken=BLOCKED", again);
+      assertEquals(job, again.tables().get(1).job());
+      next.jobs.cancel(job);
+    } finally {
+      resume.complete(null);
+    }
+    next.awaitIdle();
+    next.awaitAbsent("Music");
+    Files.delete(damaged.resolve(Manifest.FILE));
+    assertActions("Damaged=RESTORED Music=RESTORED Taken=BLOCKED", recover(next, ALL));
+    assertItems(2, next, "Music");
+    assertItems(1, next, "Taken");
+  }
+}
