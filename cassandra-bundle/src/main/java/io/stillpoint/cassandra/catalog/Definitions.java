@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives reads and writes the definition of a table at the revision for which they were planned.
+ * Gives reads and writes a table's {@link TableRecord} at the revision that they were planned for.
  *
  * <p>Cassandra cannot check a table's revision in the statement that reads or writes its entries,
  * so there are two separate questions. {@link #resolve} says what a revision contains, which never
@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 public final class Definitions {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The age up to which a check also serves eventually consistent point reads. */
+  /** For this long after a catalog read, eventually consistent point reads skip {@link #verify}. */
   private static final Duration RECENT = Duration.ofMillis(100);
 
   /** A table's last known record, which counts as recent until the deadline. */
@@ -31,7 +31,6 @@ public final class Definitions {
 
   private final CatalogRows rows;
   private final Map<TableId, Cached> cache = new ConcurrentHashMap<>();
-
   private final SharedReads<TableId, TableRecord> reads = new SharedReads<>(this::readAndCache);
 
   public Definitions(CatalogRows rows) {
@@ -71,7 +70,8 @@ public final class Definitions {
   }
 
   /**
-   * Checks a revision with a read that starts after this call does.
+   * Checks that a revision is current, and returns its record. The catalog read starts after this
+   * call does, so it sees every change that was complete before.
    *
    * @throws StaleTableException if the revision is not current
    */
@@ -105,7 +105,7 @@ public final class Definitions {
 
   /**
    * Returns why a record does not have the expected revision, or null if it does. While a change of
-   * the definition is pending, every revision is stale.
+   * the definition is {@link TableRecord#pending pending}, every revision is stale.
    *
    * @param record null if the table does not exist
    */

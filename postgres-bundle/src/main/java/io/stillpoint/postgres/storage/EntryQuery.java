@@ -25,12 +25,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Reads the fences and entries of several tables in one statement, and therefore from one snapshot.
- * A caller adds the entries that it needs, runs the query, and then asks this object for the
- * result.
+ * Reads entries and their tables' fences (current revisions) in one statement, so that both are of
+ * the same instant. A caller uses {@link #add} for each entry, then {@link #run}, {@link
+ * #requireFences} to check the revisions, and {@link #entries}.
  *
- * <p>The statement is a UNION ALL of one SELECT for each table's fence and one for each relation
- * with requested entries. Both kinds of row have the same columns:
+ * <p>The statement is a UNION ALL of one SELECT for each table's fence and one for each {@link
+ * Relation} with requested entries. Both kinds of row have the same columns:
  *
  * <pre>
  * is_fence  ordinal       revision  state  has_spaces  transaction_id  write_id  value
@@ -52,7 +52,7 @@ final class EntryQuery {
   /** The columns from {@code revision} to {@code transaction_id} in an entry's row. */
   private static final String NO_FENCE = "NULL::bigint, NULL::text, NULL::boolean, NULL::text";
 
-  /** Gives the stored columns of a relation readable names. The relation's name follows. */
+  /** Opens a subquery that renames a relation's columns. {@link StoredKey} explains p and d. */
   private static final String FROM_STORED =
       " FROM (SELECT p AS prefix, d AS digest, w AS write_id, v AS value FROM ";
 
@@ -60,9 +60,9 @@ final class EntryQuery {
    * One requested entry.
    *
    * @param ordinal its index in {@link #keys} and {@link #entries}
-   * @param known see {@link #add}
+   * @param knownWriteId see {@link #add}
    */
-  private record Lookup(int ordinal, StoredKey key, WriteId known) {}
+  private record Lookup(int ordinal, StoredKey key, WriteId knownWriteId) {}
 
   // The request.
   private final List<TableRevision> tables;
@@ -74,13 +74,13 @@ final class EntryQuery {
   // The result.
   private final List<Entry> entries = new ArrayList<>();
   private final Map<TableId, Fence> fences = new HashMap<>();
-  private final Set<TableId> withAllSpaces = new HashSet<>();
+  private final Set<TableId> tablesWithSpaces = new HashSet<>();
   private String transactionId;
 
   /**
    * Creates a query.
    *
-   * @param withTransactionId whether to read the transaction ID, which makes PostgreSQL assign one
+   * @param withTransactionId whether to assign and read a transaction ID, to resolve a lost commit
    */
   EntryQuery(List<TableRevision> tables, boolean withTransactionId) {
     this.tables = tables;
@@ -88,7 +88,7 @@ final class EntryQuery {
     tables.forEach(table -> requiredSpaces.put(table.table(), new HashSet<>()));
   }
 
-  /** Creates a query for whole entries. */
+  /** Creates a query that reads every value. Consecutive keys of one space share a relation. */
   static EntryQuery of(List<TableRevision> tables, List<ReadKey> keys) {
     EntryQuery query = new EntryQuery(tables, false);
     ReadKey previous = null;
@@ -97,7 +97,7 @@ final class EntryQuery {
       if (previous == null
           || previous.space() != key.space()
           || !previous.table().equals(key.table())) {
-        query.checkSpace(key.table(), key.space());
+        query.addRequiredSpace(key.table(), key.space());
         relation = Relation.of(key.table(), key.space());
       }
       query.add(relation, key.key(), null);
@@ -106,20 +106,20 @@ final class EntryQuery {
     return query;
   }
 
-  /** Adds a check that the table has the space. */
-  void checkSpace(TableId table, int space) {
+  /** Makes {@link #requireFences} also check that the table has the space. */
+  void addRequiredSpace(TableId table, int space) {
     requiredSpaces.get(table).add(space);
   }
 
   /**
    * Adds an entry to read.
    *
-   * @param known a write ID for which the value is not needed and is returned empty; may be null
+   * @param knownWriteId null, or a write ID for which the value is skipped and returned empty
    */
-  void add(Relation relation, EntryKey key, WriteId known) {
+  void add(Relation relation, EntryKey key, WriteId knownWriteId) {
     lookupsByRelation
         .computeIfAbsent(relation.name(), name -> new ArrayList<>())
-        .add(new Lookup(keys.size(), relation.key(key), known));
+        .add(new Lookup(keys.size(), relation.key(key), knownWriteId));
     keys.add(key);
     entries.add(null);
   }
@@ -142,7 +142,7 @@ final class EntryQuery {
         (relation, lookups) -> {
           sql.append(" UNION ALL ");
           if (keys.size() == 1) {
-            appendOnlyEntry(sql, relation, lookups.get(0));
+            appendSingleEntry(sql, relation, lookups.get(0));
           } else {
             appendEntries(sql, relation, lookups);
           }
@@ -160,10 +160,10 @@ final class EntryQuery {
   }
 
   /** Avoids arrays, whose setup is a large part of the latency of a lone read. */
-  private static void appendOnlyEntry(Sql sql, String relation, Lookup lookup) {
+  private static void appendSingleEntry(Sql sql, String relation, Lookup lookup) {
     sql.append(
             "SELECT false, 0, " + NO_FENCE + ", write_id, CASE WHEN write_id <> ? THEN value END")
-        .bind(RowStatements.encode(lookup.known()))
+        .bind(RowStatements.encode(lookup.knownWriteId()))
         .append(FROM_STORED)
         .append(relation)
         .append(") stored WHERE prefix = ? AND digest = ?")
@@ -182,7 +182,7 @@ final class EntryQuery {
         .append(" unnest(?::bytea[]) AS digest,")
         .bindColumn(lookups, lookup -> lookup.key().digest())
         .append(" unnest(?::bytea[]) AS known_write_id) wanted,")
-        .bindColumn(lookups, lookup -> RowStatements.encode(lookup.known()))
+        .bindColumn(lookups, lookup -> RowStatements.encode(lookup.knownWriteId()))
         .append(" LATERAL (SELECT write_id, value" + FROM_STORED)
         .append(relation)
         // OFFSET 0 forces one index lookup per key, whatever the relation's statistics.
@@ -204,7 +204,7 @@ final class EntryQuery {
     TableId table = tables.get(row.getInt(ORDINAL)).table();
     fences.put(table, Fence.of(table, row, REVISION_AND_STATE));
     if (row.getBoolean(HAS_SPACES)) {
-      withAllSpaces.add(table);
+      tablesWithSpaces.add(table);
     }
     transactionId = row.getString(TRANSACTION_ID);
   }
@@ -229,7 +229,7 @@ final class EntryQuery {
   /** Throws unless every table is at the expected revision and has the requested spaces. */
   EntryQuery requireFences() {
     tables.forEach(
-        table -> fence(table.table()).require(table, withAllSpaces.contains(table.table())));
+        table -> fence(table.table()).require(table, tablesWithSpaces.contains(table.table())));
     return this;
   }
 

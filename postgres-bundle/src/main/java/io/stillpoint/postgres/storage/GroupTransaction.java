@@ -82,7 +82,7 @@ final class GroupTransaction {
       for (RowChange row : pending.changes()) {
         Change change = row.change();
         stripes.add(row.stripe(), row.needsExclusiveLock());
-        query.checkSpace(change.table(), change.space());
+        query.addRequiredSpace(change.table(), change.space());
         if (row.readsEntry()) {
           query.add(row.relation(), change.key(), change.wantOld() ? null : row.expectedWriteId());
         }

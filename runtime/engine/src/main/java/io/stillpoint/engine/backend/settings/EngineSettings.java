@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * @param encryptedAtRest whether the operator declares that all storage is encrypted
  * @param instantTables whether table operations respond only once their effect is complete
  * @param placements the placement rules, most specific first
- * @param groups the table name patterns of each swap group, by group name
+ * @param groups the table name patterns of each table group, by group name
  */
 public record EngineSettings(
     String home,
@@ -108,7 +108,7 @@ public record EngineSettings(
   }
 
   /**
-   * Returns whether a table belongs to a swap group.
+   * Returns whether a table belongs to a table group.
    *
    * @throws IllegalArgumentException if the group is not defined
    */
