@@ -9,7 +9,6 @@ import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.mongodb.testing.MongoProcess;
 import io.stillpoint.mongodb.testing.ReplicaSet;
 import io.stillpoint.mongodb.testing.ShardedCluster;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,12 +29,15 @@ final class MongoShardsBenchmark {
   /** The same for every cluster, and enough to keep four shards busy. */
   private static final int CLIENTS = 256;
 
+  /** For the writes of several entries, which would expire in the queue of a small machine. */
+  private static final int FEWER_CLIENTS = 64;
+
   private static final int PARTITIONS = 10_000;
 
   /** A transaction updates an existing item, so it uses only the partitions that are loaded. */
   private static final int LOADED_PARTITIONS = 100;
 
-  private static final int LOADERS = 20;
+  private static final int LOADERS = 4;
   private static final Duration WARM_UP = Duration.ofSeconds(10);
   private static final Duration RUN = Duration.ofSeconds(10);
   private static final Map<Integer, Double> GOALS = Map.of(2, 0.65, 4, 0.4);
@@ -49,7 +51,8 @@ final class MongoShardsBenchmark {
 
   void run() throws Exception {
     report.heading(
-        "mongodb-shards: %d clients, one member per shard; CPU microseconds per request", CLIENTS);
+        "mongodb-shards: CPU microseconds per request; %d clients for puts, otherwise %d",
+        CLIENTS, FEWER_CLIENTS);
     for (int shards : List.of(1, 2, 4)) {
       try (ShardedCluster cluster = new ShardedCluster(Collections.nCopies(shards, 1));
           Scratch folder = Scratch.create("shards")) {
@@ -104,7 +107,7 @@ final class MongoShardsBenchmark {
       throws Exception {
     int partitions = operation.equals("transaction") ? LOADED_PARTITIONS : PARTITIONS;
     return new Wrk(server.client().endpoint(), operation, partitions)
-        .run(time, CLIENTS, Wrk.newRunId());
+        .run(time, operation.equals("put") ? CLIENTS : FEWER_CLIENTS, Wrk.newRunId());
   }
 
   private void measure(ShardedCluster cluster, ServerProcess server, String operation)
@@ -115,7 +118,8 @@ final class MongoShardsBenchmark {
     Duration serverBefore = server.cpuTime();
     Wrk.Result result = send(server, operation, RUN);
     if (result.succeeded() == 0) {
-      throw new IOException(operation + ": all " + result.failed() + " requests failed");
+      report.record(operation + " succeeds on " + shards.size() + " shards", false);
+      return;
     }
     double requests = (double) result.succeeded();
     LongSummaryStatistics onShards = since(shardsBefore, shards);
