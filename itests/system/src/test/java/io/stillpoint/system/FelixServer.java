@@ -113,6 +113,7 @@ public final class FelixServer implements AutoCloseable {
         frameworkProperty("stillpoint.bundles").value(distribution.resolve("bundles").toString()),
         frameworkProperty("stillpoint.http.port").value(Integer.toString(port)),
         frameworkProperty("felix.fileinstall.dir").value(etc.toString()),
+        frameworkProperty("stillpoint.etc").value(etc.toString()),
         frameworkProperty("felix.fileinstall.enableConfigSave").value("false"),
         frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
         frameworkProperty("felix.fileinstall.active.level").value("" + Integer.MAX_VALUE),

@@ -83,23 +83,28 @@ class BuiltServerIT {
   @Tag("OPS-2")
   @Tag("OPS-8")
   void keepsTablesAcrossRestart() throws Exception {
-    StillpointProcess first = stillpoint.serve("--data", "d", "--port", "0");
+    String data = "100% a%2Fb, (1) $x {y}";
+    StillpointProcess first = stillpoint.serve("--data", data, "--port", "0");
     request(endpoint(first), "CreateTable", MUSIC);
-    StillpointProcess tables = runExpecting(0, "table:list", "--data", "d");
+    StillpointProcess tables = runExpecting(0, "table:list", "--data", data);
     assertTrue(tables.out().get(1).startsWith("Music  local "), tables::transcript);
-    StillpointProcess backends = runExpecting(0, "backend:list", "--data", "d");
+    StillpointProcess backends = runExpecting(0, "backend:list", "--data", data);
     assertTrue(backends.out().get(1).matches("local +sqlite +SERVING .*"), backends::transcript);
+    StillpointProcess diag = runExpecting(0, "backend:diag", "local", "--data", data);
+    assertTrue(diag.transcript().contains(data + "/etc/"), diag::transcript);
+    // This is the PID that File Install gives, so the file was in effect from the start.
+    assertTrue(diag.transcript().contains("io.stillpoint.sqlite~local"), diag::transcript);
     first.terminate();
     assertEquals(0, first.awaitExit(), first::transcript);
-    try (Stream<String> log = Files.lines(folder.resolve("d/log/stillpoint.log"))) {
+    try (Stream<String> log = Files.lines(folder.resolve(data + "/log/stillpoint.log"))) {
       assertEquals(List.of(), log.filter(line -> line.contains(" ERROR ")).toList());
     }
 
-    StillpointProcess second = stillpoint.serve("--data", "d", "--port", "0");
+    StillpointProcess second = stillpoint.serve("--data", data, "--port", "0");
 
     assertEquals("{\"TableNames\":[\"Music\"]}", request(endpoint(second), "ListTables", "{}"));
     StillpointProcess described =
-        runExpecting(0, "table:describe", "Music", "--json", "--data", "d");
+        runExpecting(0, "table:describe", "Music", "--json", "--data", data);
     assertTrue(described.out().get(0).contains("\"TableName\":\"Music\""), described::transcript);
   }
 

@@ -190,6 +190,11 @@ class StartupFailureIT {
   }
 
   @Test
+  void rejectsDataFolderThatWouldBeExpanded() throws Exception {
+    assertStartFails(6, "a${x}b cannot be used: its path contains ${", "--data", "a${x}b");
+  }
+
+  @Test
   void rejectsUnwritableFolder() throws Exception {
     Path locked = Files.createDirectory(folder.resolve("locked"));
     List<String> prefix = new ArrayList<>();

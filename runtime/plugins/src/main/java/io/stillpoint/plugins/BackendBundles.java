@@ -3,6 +3,7 @@ package io.stillpoint.plugins;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -127,7 +128,7 @@ public final class BackendBundles {
     return new ConfiguredInstance(
         instance == null ? "" : instance.toString(),
         configuration.getPid(),
-        file == null ? "" : file.toString().replaceFirst("^file:", ""),
+        file == null ? "" : URI.create(file.toString()).getPath(),
         Collections.list(properties.keys()).stream()
             .filter(key -> !FRAMEWORK_KEYS.contains(key))
             .sorted()

@@ -76,6 +76,13 @@ public final class DataFolder implements AutoCloseable {
 
   private static DataFolder open(Path root, Path asGiven, boolean temporary)
       throws IOException, LaunchException {
+    // Configuration files would expand "${", Logback reads "\" as "/", and SQLite's driver takes
+    // "?" for the start of its options. Each would put files outside the folder.
+    if (Stream.of("${", "\\", "?").anyMatch(root.toString()::contains)) {
+      throw new LaunchException(
+          ExitStatus.STORAGE,
+          "the data folder " + root + " cannot be used: its path contains ${, \\ or ?. Rename it.");
+    }
     PermissionCheck permissions = new PermissionCheck(root);
     permissions.checkRoot();
     DiskSpaceCheck.require(root, LOCK_AND_LOG_BYTES);

@@ -140,7 +140,8 @@ public final class ServerFramework {
    */
   private static Map<String, String> fileInstallProperties(DataFolder folder) {
     return Map.of(
-        "felix.fileinstall.dir", folder.etc().toString(),
+        // A variable, because it would split the path itself at commas.
+        "felix.fileinstall.dir", "${stillpoint.etc}",
         "felix.fileinstall.filter", "[^.].*\\.(cfg|config)",
         "felix.fileinstall.tmpdir", folder.cache().resolve("fileinstall").toString(),
         "felix.fileinstall.enableConfigSave", "false",

@@ -82,7 +82,9 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
     SizeAndTimeBasedRollingPolicy<ILoggingEvent> rolling = new SizeAndTimeBasedRollingPolicy<>();
     rolling.setContext(context);
     rolling.setParent(file);
-    rolling.setFileNamePattern(name + ".%d{yyyy-MM-dd,UTC}.%i.log.gz");
+    // The pattern has no escape for "%", but an auxiliary date whose format is "%" prints one.
+    String literal = name.toString().replace("%", "%d{%,aux}");
+    rolling.setFileNamePattern(literal + ".%d{yyyy-MM-dd,UTC}.%i.log.gz");
     rolling.setMaxHistory(limit(settings, "auditRetentionDays", 90));
     rolling.setTotalSizeCap(new FileSize(maxBytes));
     rolling.setMaxFileSize(new FileSize(maxBytes / MAX_FILE_FRACTION));

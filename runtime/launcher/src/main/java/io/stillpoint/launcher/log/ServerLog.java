@@ -6,14 +6,18 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.Encoder;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -110,20 +114,12 @@ public final class ServerLog {
     appender.setFile(file.toString());
     appender.setEncoder(encoder);
 
-    FixedWindowRollingPolicy rolling = new FixedWindowRollingPolicy();
-    rolling.setContext(context);
-    rolling.setParent(appender);
-    rolling.setFileNamePattern(file.resolveSibling("stillpoint.%i.log").toString());
-    rolling.setMinIndex(1);
-    rolling.setMaxIndex(OLD_FILES);
-    rolling.start();
-
     SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
     trigger.setContext(context);
     trigger.setMaxFileSize(MAX_FILE);
     trigger.start();
 
-    appender.setRollingPolicy(rolling);
+    appender.setRollingPolicy(new NumberedArchives(file));
     appender.setTriggeringPolicy(trigger);
     appender.start();
     return appender;
@@ -163,5 +159,36 @@ public final class ServerLog {
     // The last summaries go to the terminal too, so the audit trail must stop first.
     context.getLogger(AuditEvent.LOGGER).detachAndStopAllAppenders();
     context.stop();
+  }
+
+  /** Not Logback's FixedWindowRollingPolicy, whose name pattern cannot contain a literal "%". */
+  private static final class NumberedArchives extends RollingPolicyBase {
+    private final Path file;
+
+    NumberedArchives(Path file) {
+      this.file = file;
+    }
+
+    @Override
+    public String getActiveFileName() {
+      return file.toString();
+    }
+
+    @Override
+    public void rollover() {
+      try {
+        for (int number = OLD_FILES; number > 0; number--) {
+          if (Files.exists(archive(number - 1))) {
+            Files.move(archive(number - 1), archive(number), StandardCopyOption.REPLACE_EXISTING);
+          }
+        }
+      } catch (IOException e) {
+        throw new RolloverFailure("Cannot archive " + file, e);
+      }
+    }
+
+    private Path archive(int number) {
+      return number == 0 ? file : file.resolveSibling("stillpoint." + number + ".log");
+    }
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 @Tag("OPS-10")
 class AuditAppenderTest {
@@ -30,7 +31,7 @@ class AuditAppenderTest {
 
   @BeforeEach
   void createFolder(@TempDir Path parent) throws IOException {
-    folder = Files.createDirectory(parent.resolve("log (1)"));
+    folder = Files.createDirectory(parent.resolve("log (1) 100% a%2Fb %i%d{x} $y [z"));
   }
 
   private void run(Map<String, String> settings, Runnable events) {
@@ -95,8 +96,23 @@ class AuditAppenderTest {
         FileTime.from(Instant.now().minus(Duration.ofDays(1))));
     run(Map.of("auditRetentionDays", "7"), () -> {});
     assertEquals(1, lines().size());
+    String archive = "audit." + LocalDate.now(ZoneOffset.UTC).minusDays(1) + ".0.log.gz";
+    assertTrue(Files.exists(folder.resolve(archive)));
     assertTrue(Files.exists(kept));
     assertFalse(Files.exists(expired));
+  }
+
+  @Test
+  void keepsFiveArchivesOfTheServerLog() throws IOException {
+    for (int number = 1; number <= 5; number++) {
+      Files.writeString(folder.resolve("stillpoint." + number + ".log"), "was " + number);
+    }
+    Files.write(folder.resolve("stillpoint.log"), new byte[11 << 20]);
+    run(Map.of(), () -> LoggerFactory.getLogger("test").info("after the rollover"));
+    assertTrue(Files.readString(folder.resolve("stillpoint.log")).contains("after the rollover"));
+    assertEquals(11 << 20, Files.size(folder.resolve("stillpoint.1.log")));
+    assertEquals("was 4", Files.readString(folder.resolve("stillpoint.5.log")));
+    assertFalse(Files.exists(folder.resolve("stillpoint.6.log")));
   }
 
   @Test

@@ -76,7 +76,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       @Reference InstanceControl engine,
       @Reference ChangeGuard guard) {
     configurations =
-        new Configurations(context, admin, Path.of(context.getProperty("felix.fileinstall.dir")));
+        new Configurations(context, admin, Path.of(context.getProperty("stillpoint.etc")));
     this.engine = engine;
     this.guard = guard;
     Future<?> unused =
