@@ -121,7 +121,6 @@ public final class TestFramework {
     Deadline deadline = Deadline.after(TIMEOUT);
     String observed = "no StorageEngine service; check the pid in bnd.bnd";
     while (!deadline.hasPassed()) {
-      requireNoFailedComponent();
       ServiceReference<?> storage = context().getServiceReference(StorageEngine.class);
       if (storage != null) {
         String status =
@@ -133,9 +132,11 @@ public final class TestFramework {
         }
         observed = status + " " + reason;
       }
-      // A failed activation raises no prompt event, so poll.
       Thread.sleep(POLL_INTERVAL_MILLIS);
     }
+    // Not while waiting: a component that Felix is asked to describe while it receives its
+    // configuration can keep the earlier, empty one.
+    requireNoFailedComponent();
     throw ContractAssertions.violation(
         "VEND-1/status", "the instance becomes " + expected, observed, null);
   }
