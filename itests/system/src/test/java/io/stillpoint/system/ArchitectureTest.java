@@ -10,21 +10,17 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -138,17 +134,13 @@ class ArchitectureTest {
         .that()
         .doNotBelongToAnyOf(Threads.class)
         .should()
-        .callConstructorWhere(
-            DescribedPredicate.describe(
-                "the target is Thread", call -> call.getTargetOwner().isEquivalentTo(Thread.class)))
+        .accessTargetWhere(targets("java.lang.Thread.<init>|java.util.Timer.<init>"))
         .check(main);
   }
 
   @Test
   void engineSleepsOnlyThroughWait() {
-    assertNoCalls(ENGINE + ".", Thread.class, "sleep");
-    assertNoCalls(ENGINE + ".", TimeUnit.class, "sleep");
-    assertNoCalls(ENGINE + ".", LockSupport.class, "park.*");
+    assertNoCalls(ENGINE + ".", "java.*\\.(Thread.sleep|TimeUnit.sleep|LockSupport.park.*)");
   }
 
   @Test
@@ -167,24 +159,26 @@ class ArchitectureTest {
   @ParameterizedTest
   @ValueSource(strings = {"admin", "backup", "table", "changelog", "job", "catalog"})
   void backgroundWorkReadsTheEngineClock(String layer) {
-    assertNoCalls(ENGINE + layer + "..", Instant.class, "now");
-    assertNoCalls(ENGINE + layer + "..", System.class, "currentTimeMillis");
-    assertNoCalls(ENGINE + layer + "..", InstantSource.class, "system");
-    assertNoCalls(ENGINE + layer + "..", Clock.class, "system.*");
+    assertNoCalls(
+        ENGINE + layer + "..",
+        "java.time.\\w+.(now|system|systemUTC|systemDefaultZone|tick.*)"
+            + "|java.lang.System.currentTimeMillis|java.util.(Date|Calendar)\\..*");
   }
 
-  private static void assertNoCalls(String from, Class<?> owner, String method) {
+  private static void assertNoCalls(String from, String methods) {
     noClasses()
         .that()
         .resideInAPackage(from)
         .should()
-        .accessTargetWhere(
-            DescribedPredicate.describe(
-                "the target is " + owner.getSimpleName() + "." + method,
-                access ->
-                    access.getTargetOwner().isEquivalentTo(owner)
-                        && access.getName().matches(method)))
+        .accessTargetWhere(targets(methods))
         .check(main);
+  }
+
+  /** Matches calls and method references by a regular expression for {@code CLASS.METHOD}. */
+  private static DescribedPredicate<JavaAccess<?>> targets(String methods) {
+    return DescribedPredicate.describe(
+        "the target is " + methods,
+        access -> (access.getTargetOwner().getName() + "." + access.getName()).matches(methods));
   }
 
   private static String[] packages(String prefix, String names) {
