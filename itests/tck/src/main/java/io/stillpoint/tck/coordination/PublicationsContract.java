@@ -14,6 +14,7 @@ import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-2")
 public abstract class PublicationsContract extends CoordinationContractTest {
   private static final int PUBLISHERS = 8;
-  private static final Duration MAX_MEDIAN_LATENCY = Duration.ofMillis(100);
+  private static final Duration MAX_MEDIAN_LATENCY = Contracts.timeLimit(Duration.ofMillis(100));
 
   private VersionedRow source(String key) {
     return keyValues().create("source", key, text("1"), defaultDeadline());

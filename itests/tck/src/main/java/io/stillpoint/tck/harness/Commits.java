@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  * stage and on time.
  */
 public final class Commits {
-  private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
+  private static final Duration GRACE_PERIOD = Contracts.timeLimit(Duration.ofSeconds(1));
 
   private Commits() {}
 

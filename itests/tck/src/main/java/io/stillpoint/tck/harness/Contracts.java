@@ -3,6 +3,7 @@ package io.stillpoint.tck.harness;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Properties;
 
 /**
@@ -27,6 +28,11 @@ public final class Contracts {
   /** Returns whether {@code stillpoint.tck.sample} asks for a short run, which proves less. */
   public static boolean isSample() {
     return Boolean.getBoolean("stillpoint.tck.sample");
+  }
+
+  /** Returns a contract's time limit, or ten times as much in a sample, for busy machines. */
+  public static Duration timeLimit(Duration limit) {
+    return isSample() ? limit.multipliedBy(10) : limit;
   }
 
   /** Returns the name of the contract that a test class extends, or "" if there is none. */

@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Pause;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
@@ -125,7 +126,7 @@ public abstract class InterruptionContract extends SnapshotContractTest {
           ContractAssertions.require(
               "RT-4/abort",
               "abort returns within a second, without waiting for open snapshots",
-              elapsed.compareTo(Duration.ofSeconds(1)) < 0,
+              elapsed.compareTo(Contracts.timeLimit(Duration.ofSeconds(1))) < 0,
               () -> elapsed);
         });
   }

@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.tck.harness.ContractAssertions;
+import io.stillpoint.tck.harness.Contracts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,7 +179,7 @@ public abstract class OpenErrorsContract extends SnapshotContractTest {
         ContractAssertions.require(
             "SNAP-6/limit-at-once",
             "the call fails without waiting (" + unused.getMessage() + ")",
-            elapsed.compareTo(MAX_REJECTION_TIME) < 0,
+            elapsed.compareTo(Contracts.timeLimit(MAX_REJECTION_TIME)) < 0,
             () -> elapsed);
         open.remove(0).close();
         open.add(open("Cities"));

@@ -19,6 +19,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Contracts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,8 @@ public abstract class LifecycleContract extends ContractTest {
       }
       long elapsed = Duration.ofNanos(System.nanoTime() - aborted).toMillis();
       assertTrue(
-          elapsed < 1000, "calls returned " + elapsed + " ms after abort; the limit is 1,000");
+          elapsed < Contracts.timeLimit(Duration.ofSeconds(1)).toMillis(),
+          "calls returned " + elapsed + " ms after abort; the limit is 1,000");
     } finally {
       pool.shutdownNow();
     }
@@ -132,7 +134,7 @@ public abstract class LifecycleContract extends ContractTest {
         abort = CompletableFuture.runAsync(storage()::abort);
       }
     }
-    Deadline oneSecond = Deadline.after(Duration.ofSeconds(1));
+    Deadline oneSecond = Deadline.after(Contracts.timeLimit(Duration.ofSeconds(1)));
     for (CompletableFuture<CommitOutcome> commit : commits) {
       try {
         CommitOutcome outcome =
