@@ -225,8 +225,8 @@ public final class MatrixMutants {
     return postgres("the database's clock for leases")
         .edit(
             "coordination/PostgresJobs.java",
-            "private static final String NOW = \"clock_timestamp()\";",
-            "private static final String NOW =\n"
+            "static final String NOW = \"clock_timestamp()\";",
+            "static final String NOW =\n"
                 + "      \"(clock_timestamp() + interval '\"\n"
                 + "          + Long.getLong(\"stillpoint.tck.shift\", 0)\n"
                 + "          + \" s')\";");

@@ -99,8 +99,8 @@ final class SwapMutants {
             .edit("backup/snapshot/SnapshotSource.java", "swap == null || swap.serves()", "true")
             .edit(
                 "backup/snapshot/SnapshotSource.java",
-                "= servingCopy(row).instance()",
-                "= row.instance()"),
+                "String instance = copy.instance();",
+                "String instance = row.instance();"),
         Mutant.ofEngine(
                 "treats a new target as complete",
                 TEST + "rejectsRecoveryFromIncompleteCopy",
