@@ -68,7 +68,7 @@ final class RestoreAll {
     if (!confirmed) {
       return command.output.render(
           plan,
-          shown -> format(shown) + "\nNothing was changed. Add --yes to carry out this plan.");
+          shown -> format(shown) + "\n\nNothing was changed. Add --yes to carry out this plan.");
     }
     if (!command.output.isJson()) {
       ProgressReporter.printToSession(format(plan) + "\n");

@@ -37,12 +37,15 @@ class DisasterDrillIT {
 
   @Test
   @Tag("BKP-6")
+  @Tag("BKP-9")
   void recoversFromS3() throws Exception {
     try (S3TestServer s3 = new S3TestServer(folder)) {
       List<String> settings =
           new ArrayList<>(
               List.of(
                   "store=s3://stillpoint/store", "bucket.files.location=s3://stillpoint/files"));
+      Path secret = Files.writeString(folder.resolve("backup.key"), "k".repeat(32));
+      settings.add("store.encryptionKey=file:" + secret);
       for (String key : List.of("store", "bucket.files")) {
         settings.addAll(
             List.of(

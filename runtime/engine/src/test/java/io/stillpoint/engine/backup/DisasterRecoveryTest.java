@@ -146,6 +146,11 @@ class DisasterRecoveryTest {
     Stream.of("Deleted", "Reused", "Emptied").forEach(table -> delete(lost, table));
     createAndBackUp(lost, "Reused", 2);
     lost.createTable("Emptied", 0, 1);
+    // The index is newer than the backup, and the items violate its key type.
+    lost.client.ok(
+        "UpdateTable",
+        "{'TableName':'Reused','AttributeDefinitions':[{'AttributeName':'v','AttributeType':'N'}],"
+            + "'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'byV','KeySchema':[{'AttributeName':'v','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}");
     enableRecovery(lost, "Both");
     lost.put("Both", 7, "only in the archive");
     archive(lost, "Both");
@@ -165,6 +170,7 @@ class DisasterRecoveryTest {
         recover(next, ALL));
     assertEquals(both, next.contents("Both"));
     assertItems(2, next, "Reused");
+    assertContains("'Count':0", next.client.ok("Scan", "{'TableName':'Reused','IndexName':'byV'}"));
     assertItems(3, next, "Late");
     recover(next, new Request(null, null, null, true));
     assertItems(1, next, "Deleted");

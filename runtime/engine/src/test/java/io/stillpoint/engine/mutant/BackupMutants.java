@@ -43,6 +43,11 @@ final class BackupMutants {
                 "recovers deleted tables",
                 TESTS + "DisasterRecoveryTest#restoresLatestStateOfEachTable",
                 "BKP-8/plan")
-            .edit("admin/impl/SourceSelector.java", "&& created.isAfter(state.time())", ""));
+            .edit("admin/impl/SourceSelector.java", "&& created.isAfter(state.time())", ""),
+        Mutant.ofEngine(
+                "reads a plain file in an encrypted store",
+                TESTS + "config.EncryptedStoreTest#explainsWrongSettingsAndChangesKeys",
+                "BKP-9/rejected")
+            .edit("backup/config/EncryptedStore.java", "if (!allowUnencrypted)", "if (false)"));
   }
 }

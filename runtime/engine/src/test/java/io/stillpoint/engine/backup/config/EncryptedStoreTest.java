@@ -40,7 +40,8 @@ class EncryptedStoreTest {
   }
 
   private static void assertFails(String message, BackupStore store, String key) {
-    String actual = assertThrows(BackupException.class, () -> store.get(key)).getMessage();
+    String actual =
+        assertThrows(BackupException.class, () -> store.get(key), "[BKP-9/rejected]").getMessage();
     assertTrue(actual.contains(message), actual);
   }
 
