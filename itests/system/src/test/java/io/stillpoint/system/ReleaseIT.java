@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stillpoint.system.dynamics.TableWorkload;
 import io.stillpoint.system.kill.ServerProcess;
 import java.io.ByteArrayInputStream;
@@ -12,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -106,26 +108,27 @@ class ReleaseIT {
   }
 
   @Test
-  void sbomListsEveryShippedLibrary() throws Exception {
-    String sbom = Files.readString(artifact("distribution", "-cyclonedx.json"));
-    List<String> missing = new ArrayList<>();
+  void sbomListsExactlyTheShippedLibraries() throws Exception {
+    Map<String, String> shipped = new HashMap<>();
     for (Path jar : files(home, ".jar")) {
-      findUnlisted(jar.getFileName().toString(), Files.readAllBytes(jar), sbom, missing);
+      addDigests(jar.getFileName().toString(), Files.readAllBytes(jar), shipped);
+    }
+    JsonNode sbom = new ObjectMapper().readTree(artifact("distribution", "-cyclonedx.json").toFile());
+    for (JsonNode library : sbom.get("components")) {
+      List<String> digests = library.get("hashes").findValuesAsText("content");
+      assertTrue(shipped.keySet().removeAll(digests), () -> "not shipped: " + library.get("purl"));
     }
     // The matrix behind contract:run is Stillpoint's own test code.
-    assertEquals(List.of("stillpoint-tck.jar"), missing);
+    assertEquals(List.of("stillpoint-tck.jar"), List.copyOf(shipped.values()), "not listed");
   }
 
-  private static void findUnlisted(String name, byte[] jar, String sbom, List<String> missing)
+  private static void addDigests(String name, byte[] jar, Map<String, String> names)
       throws Exception {
-    byte[] digest = MessageDigest.getInstance("SHA-256").digest(jar);
-    if (!sbom.contains(HexFormat.of().formatHex(digest))) {
-      missing.add(name);
-    }
+    names.put(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(jar)), name);
     try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(jar))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (entry.getName().endsWith(".jar")) {
-          findUnlisted(name + "!" + entry.getName(), zip.readAllBytes(), sbom, missing);
+          addDigests(name + "!" + entry.getName(), zip.readAllBytes(), names);
         }
       }
     }

@@ -202,8 +202,8 @@ public final class SwapAdmin implements Swaps {
       if (instance != null && !context.flush(instance)) {
         throw new AdminException(
             ("The old copy of '%s' is kept, because the backend of '%s' cannot confirm that the new one is durable: it does not implement flush. "
-                    + "Update the backend, or create a backup and run swap:finish --force.")
-                .formatted(member.name(), instance));
+                    + "Update the backend, or create a backup and then run this in the shell: swap:finish %1$s --account %s --force")
+                .formatted(member.name(), instance, record.account()));
       }
     }
   }

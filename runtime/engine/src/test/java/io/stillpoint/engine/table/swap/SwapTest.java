@@ -180,7 +180,8 @@ class SwapTest {
             AdminException.class,
             () -> server.swaps.finish(SwapServer.ACCOUNT, List.of("Music")),
             "[RT-5/durable]");
-    assertTrue(refusal.getMessage().contains("swap:finish --force"), refusal.getMessage());
+    String remedy = "in the shell: swap:finish Music --account " + SwapServer.ACCOUNT + " --force";
+    assertTrue(refusal.getMessage().endsWith(remedy), refusal.getMessage());
     assertEquals("CUT_OVER", server.status("Music").state());
 
     flushes.clear();
