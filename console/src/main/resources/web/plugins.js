@@ -5,6 +5,9 @@ import { UploadJar, actionButton, lastAction, signers, withoutUploadFolder } fro
 import { showDialog } from './store.js';
 import { badge, button, card, chip, el, empty, h, notice, problem, withData } from './ui.js';
 
+// RequestSuspensions.DEFAULT_TIMEOUT
+const MAX_WAIT_MILLIS = 10_000;
+
 const STEPS = {
   VERIFY: 'Verify', STAGE: 'Stage', DRAIN: 'Drain requests', STOP: 'Stop', START: 'Start',
   WAIT: 'Wait for instances', ROLL_BACK: 'Roll back', RESUME: 'Resume requests', COMMIT: 'Save',
@@ -58,7 +61,9 @@ function pause({ pauseMillis, callsParked, callsAborted, steps }) {
     resumed ? 'Clients saw a pause of ' : 'Requests were suspended for ',
     el('strong', format.duration(pauseMillis / 1000)),
     `: ${format.plural(callsParked, 'request')} waited, and `,
-    callsAborted === 0 ? 'none in flight was cut off.' : `${format.count(callsAborted)} in flight timed out.`);
+    callsAborted === 0 ? 'none in flight was cut off.' : `${format.count(callsAborted)} in flight timed out.`,
+    pauseMillis > MAX_WAIT_MILLIS &&
+      ` Requests wait at most ${format.duration(MAX_WAIT_MILLIS / 1000)}, so some may have received a 503.`);
 }
 
 function changeRow(change) {

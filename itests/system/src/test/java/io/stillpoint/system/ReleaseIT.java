@@ -113,7 +113,8 @@ class ReleaseIT {
     for (Path jar : files(home, ".jar")) {
       addDigests(jar.getFileName().toString(), Files.readAllBytes(jar), shipped);
     }
-    JsonNode sbom = new ObjectMapper().readTree(artifact("distribution", "-cyclonedx.json").toFile());
+    JsonNode sbom =
+        new ObjectMapper().readTree(artifact("distribution", "-cyclonedx.json").toFile());
     for (JsonNode library : sbom.get("components")) {
       List<String> digests = library.get("hashes").findValuesAsText("content");
       assertTrue(shipped.keySet().removeAll(digests), () -> "not shipped: " + library.get("purl"));

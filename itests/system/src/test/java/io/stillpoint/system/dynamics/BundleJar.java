@@ -59,6 +59,12 @@ public final class BundleJar {
     return withHeaders(SQLITE, to, headers, component -> component);
   }
 
+  /** Writes a bundle that starts, but whose instances are FAILED because of an invalid default. */
+  static Path withFailingInstances(Path to) throws IOException {
+    String invalid = "<property name=\"concurrency\" value=\"none\"/><implementation";
+    return withHeaders(SQLITE, to, Map.of(), xml -> xml.replace("<implementation", invalid));
+  }
+
   /** Writes the bundle with a new version and an additional entry of zeros. */
   static Path withPadding(Path to, String version, int megabytes) throws IOException {
     try (FileSystem jar = FileSystems.newFileSystem(withVersion(to, version));

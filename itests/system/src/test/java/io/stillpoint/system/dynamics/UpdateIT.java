@@ -208,6 +208,8 @@ class UpdateIT {
               rollback.contains("io.stillpoint.sqlite.Settings")
                   && rollback.endsWith(before + " is serving again."),
               rollback);
+          String failed = rejectionOf(BundleJar.withFailingInstances(jars.resolve("failing.jar")));
+          assertTrue(failed.matches(".*'local' did not .*concurrency.* serving again."), failed);
           assertEquals(
               SQLITE
                   + " 0.1.4 cannot run in this server. It needs the package com.example.util in "

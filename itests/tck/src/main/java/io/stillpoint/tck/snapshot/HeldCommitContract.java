@@ -47,7 +47,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
     writer.put(items(0, ITEMS, 0));
     CommitHold hold =
         instance().hooks().flatMap(hooks -> hooks.holdCommits(writer.table().id())).orElse(null);
-    requireObservable(hold != null, "a blocked commit");
+    requireObservable(hold != null, "a blocked commit (needs hooks)");
     Future<?> writing;
     try (hold) {
       // These items fit in one TableWriter batch.

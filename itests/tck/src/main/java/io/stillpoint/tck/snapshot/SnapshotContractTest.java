@@ -61,14 +61,14 @@ public abstract class SnapshotContractTest extends ContractTest {
   /** Returns the hooks. If there are none, reports which feature the test cannot observe. */
   final Optional<SnapshotHooks> hooks(String feature) {
     if (instance().hooks().isEmpty()) {
-      noteUnobserved(feature);
+      noteUnobserved(feature + " (needs hooks)");
     }
     return instance().hooks();
   }
 
   /** Returns the hooks, or skips the test if there are none. */
   final SnapshotHooks requireHooks(String feature) {
-    requireObservable(instance().hooks().isPresent(), feature);
+    requireObservable(instance().hooks().isPresent(), feature + " (needs hooks)");
     return instance().hooks().orElseThrow();
   }
 

@@ -124,6 +124,7 @@ public abstract class CommitContract extends ContractTest {
     apply(table.at(), put(A, Expectation.any(), "1"));
     Entry first = current(A);
     apply(table.at(), delete(A, Expectation.any()));
+    assertNull(current(A), "[DDB-4/deleted] a deleted entry is absent");
     apply(table.at(), put(A, Expectation.any(), "1"));
     CommitOutcome outcome = commit(table.at(), put(A, Expectation.unchanged(first), "2"));
     assertInstanceOf(

@@ -37,7 +37,9 @@ public abstract class DeletionContract extends ContractTest {
    * deletes.
    */
   private StoredTable createDeletingTable(Duration delay) throws IOException {
-    requireObservable(reopenWithDelayedDeletes(delay), "a table that stays DELETING for " + delay);
+    requireObservable(
+        reopenWithDelayedDeletes(delay),
+        "a table that stays DELETING (needs openWithDelayedDeletes)");
     StoredTable table = createTable("Music");
     put(table.at(), key("p", "s"), "x");
     Optional<StoredTable> remaining = storage().delete(table.id(), defaultDeadline());

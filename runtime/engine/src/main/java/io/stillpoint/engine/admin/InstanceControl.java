@@ -16,9 +16,10 @@ public interface InstanceControl {
    *
    * @param home whether it holds the metadata store
    * @param inMemory whether stopping its bundle would lose tables
+   * @param failed whether it is FAILED or was rejected, so that waiting is unlikely to help
    * @param problem why it is not serving; empty if it is
    */
-  record Instance(String name, boolean home, boolean inMemory, String problem) {
+  record Instance(String name, boolean home, boolean inMemory, boolean failed, String problem) {
     public boolean isServing() {
       return problem.isEmpty();
     }

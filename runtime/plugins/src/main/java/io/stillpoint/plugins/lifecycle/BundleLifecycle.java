@@ -11,6 +11,7 @@ import io.stillpoint.plugins.PluginChange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ final class BundleLifecycle {
 
   /** How long to wait for the instances of a started bundle to serve. */
   static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Lets a new version retry a failure, such as a lock that the old one is about to release. */
+  private static final Duration FAILURE_GRACE = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(BundleLifecycle.class);
 
@@ -108,8 +112,7 @@ final class BundleLifecycle {
   Result replace(Bundle bundle, Path newJar, Path oldJar) throws InterruptedException {
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
       suspended.drain();
-      String problem =
-          restart(bundle, suspended, () -> framework.update(bundle, newJar), "The new bundle");
+      String problem = restart(bundle, suspended, newJar, "The new bundle", FAILURE_GRACE);
       String rollbackProblem = "";
       if (FrameworkOperations.isStuck(bundle)) {
         rollbackProblem = "A rollback is impossible while the bundle's code is blocked.";
@@ -118,8 +121,7 @@ final class BundleLifecycle {
         LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
         suspended.classes =
             ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
-        rollbackProblem =
-            restart(bundle, suspended, () -> framework.update(bundle, oldJar), "The old bundle");
+        rollbackProblem = restart(bundle, suspended, oldJar, "The old bundle", START_TIMEOUT);
         if (rollbackProblem.isEmpty()) {
           journal.rolledBack();
         }
@@ -146,12 +148,19 @@ final class BundleLifecycle {
     }
   }
 
-  private String restart(Bundle bundle, SuspendedBundle suspended, Change change, String subject)
+  /**
+   * Restarts a bundle from a jar, and returns why it does not serve, or an empty string.
+   *
+   * @param grace how long to wait for an instance that has failed. Waiting for all of {@link
+   *     #START_TIMEOUT} outlasts the suspension, so that the parked requests fail.
+   */
+  private String restart(
+      Bundle bundle, SuspendedBundle suspended, Path jar, String subject, Duration grace)
       throws InterruptedException {
     try {
       stop(bundle, suspended);
       journal.step(Step.START);
-      change.apply();
+      framework.update(bundle, jar);
       framework.start(bundle);
     } catch (BundleException e) {
       return subject
@@ -159,7 +168,14 @@ final class BundleLifecycle {
           + FrameworkOperations.reason(e).replaceFirst("\\.?$", ".");
     }
     journal.step(Step.WAIT);
-    return describeProblems(bundle, awaitServing(bundle, suspended.instances));
+    Deadline deadline = Deadline.after(START_TIMEOUT);
+    List<String> notServing;
+    do {
+      notServing = engine.awaitServing(bundle.getBundleId(), suspended.instances, grace);
+    } while (!notServing.isEmpty()
+        && !deadline.hasPassed()
+        && Collections.disjoint(notServing, instances(bundle, Instance::failed)));
+    return describeProblems(bundle, notServing);
   }
 
   private void stop(Bundle bundle, SuspendedBundle suspended) throws BundleException {
@@ -184,8 +200,7 @@ final class BundleLifecycle {
               .findFirst()
               .or(() -> componentProblem(bundle, name))
               .orElse("It has registered no services; see the server log.");
-      problems.add(
-          "'" + name + "' did not serve within " + START_TIMEOUT.toSeconds() + " s: " + reason);
+      problems.add("'" + name + "' did not begin to serve: " + reason);
     }
     return String.join(" ", problems);
   }

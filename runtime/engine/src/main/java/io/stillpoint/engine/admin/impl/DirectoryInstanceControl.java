@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -40,7 +41,8 @@ public final class DirectoryInstanceControl implements InstanceControl {
   private Instance describe(InstanceState state) {
     boolean home = state.name().equals(settings.current().home());
     boolean inMemory = !state.rejected() && !state.properties().durable();
-    return new Instance(state.name(), home, inMemory, state.problem());
+    boolean failed = state.rejected() || state.properties().status() == InstanceStatus.FAILED;
+    return new Instance(state.name(), home, inMemory, failed, state.problem());
   }
 
   @Override
