@@ -182,6 +182,12 @@ groups:
         annotations:
           summary: "{{ $labels.table }} has had no successful backup for 26 hours."
 
+      - alert: StillpointTableMismatch
+        expr: max by (account, table, scope) (stillpoint_verification_mismatches) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The verification of {{ $labels.table }} has found mismatches; see table:verifications."
+
       - alert: StillpointMetricsMissing
         expr: stillpoint_metric_source_up == 0
         for: 10m

@@ -21,6 +21,8 @@ import io.stillpoint.console.backup.BackupVerify;
 import io.stillpoint.console.backup.JobCancel;
 import io.stillpoint.console.backup.JobList;
 import io.stillpoint.console.backup.TableImport;
+import io.stillpoint.console.backup.TableVerifications;
+import io.stillpoint.console.backup.TableVerify;
 import io.stillpoint.console.command.Complete;
 import io.stillpoint.console.command.ForeignCommandAuditor;
 import io.stillpoint.console.command.Help;
@@ -118,7 +120,9 @@ public final class GogoCommands {
           TableImport.class,
           TableList.class,
           TableOrphans.class,
-          TableReclaim.class);
+          TableReclaim.class,
+          TableVerifications.class,
+          TableVerify.class);
 
   private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
   private final Map<Class<?>, ServiceTracker<?, ?>> trackers = new ConcurrentHashMap<>();

@@ -27,21 +27,22 @@ abstract class JobCommand extends ShellCommand {
     return "Table '" + job.table() + "' is ACTIVE: " + JobList.formatProgress(job) + ".";
   }
 
+  /** Returns the output for the completed job. */
+  String render(Shell shell, JobSummary job) {
+    return output.render(job, result -> describe(shell.service(Backups.class), result));
+  }
+
   @Override
   protected String execute(Shell shell) {
-    Backups backups = shell.service(Backups.class);
     String id = start(shell);
     JobSummary job = follow(shell, id);
     if (job.finished() && !job.state().equals("COMPLETED")) {
       throw CommandException.failed(
           "The " + job.kind() + " of '" + job.table() + "' did not complete: " + job.problem());
     }
-    return output.render(
-        job,
-        result ->
-            result.finished()
-                ? describe(backups, result)
-                : "Job " + id + " is running; see job:list.");
+    return job.finished()
+        ? render(shell, job)
+        : output.render(job, running -> "Job " + id + " is running; see job:list.");
   }
 
   /** Prints the progress of a job until it ends, unless the user does not wait. */

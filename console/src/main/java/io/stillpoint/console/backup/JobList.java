@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     name = "job:list",
     header = "Lists running and recent backups, restores, imports and exports.",
     description =
-        "Also lists index backfills and TTL jobs that have a problem. For swaps, see swap:status.",
+        "Also lists verifications, and index backfills and TTL jobs that have a problem. For swaps, see swap:status.",
     footer = "  job:list --json")
 public final class JobList extends ReadOnlyCommand {
   @Mixin OutputFormat output;
@@ -45,10 +45,10 @@ public final class JobList extends ReadOnlyCommand {
 
   static String formatProgress(JobSummary job) {
     Progress progress = job.progress();
-    return "%s (%s), %s items/s%s"
+    return "%s%s, %s items/s%s"
         .formatted(
             Formats.count(progress.done(), "item"),
-            Formats.bytes(job.bytes()),
+            job.kind().equals("verify") ? "" : " (" + Formats.bytes(job.bytes()) + ")",
             Formats.count(progress.perSecond()),
             progress.secondsLeft().isPresent()
                 ? ", about " + Formats.seconds(progress.secondsLeft()) + " left"

@@ -69,6 +69,7 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("postgres-backup", BackupBenchmark::runSpeed);
     benchmarks.put("postgres-backup-heap", BackupBenchmark::runMemory);
     benchmarks.put("postgres-backup-paced", BackupBenchmark::runPaced);
+    benchmarks.put("verify", VerifyBenchmark::run);
     benchmarks.put("mongodb-requests", MongoRequestBenchmark::run);
     benchmarks.put("mongodb-shards", report -> new MongoShardsBenchmark(report).run());
     benchmarks.put("mongodb-snapshot", SnapshotBenchmark::runOnMongo);

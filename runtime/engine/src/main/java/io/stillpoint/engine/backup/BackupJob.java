@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored record of a backup, restore, import, export or backup deletion.
+ * The stored record of a backup, restore, import, export, backup deletion or verification.
  *
  * @param id the request time in milliseconds and a random suffix, as in DynamoDB's ARNs
  * @param table the table that is read or created
@@ -38,7 +38,8 @@ public record BackupJob(
     EXPORT,
     RESTORE,
     IMPORT,
-    DELETE;
+    DELETE,
+    VERIFY;
 
     public String label() {
       return name().toLowerCase(Locale.ROOT);
@@ -73,6 +74,10 @@ public record BackupJob(
     FORMAT,
     /** The limit in items per second, if it differs from the configured one. */
     RATE,
+    /** Present if a verification includes the recovery archive. */
+    ARCHIVE,
+    /** Present if a verification repairs derived entries. */
+    REPAIR,
     /** The client's idempotency token. */
     TOKEN,
     /** The digest of the request that carried the token. */
@@ -150,7 +155,7 @@ public record BackupJob(
               + "AWSDynamoDB/"
               + id
               + "/";
-      case RESTORE, IMPORT, DELETE -> get(Parameter.FOLDER);
+      case RESTORE, IMPORT, DELETE, VERIFY -> get(Parameter.FOLDER);
     };
   }
 

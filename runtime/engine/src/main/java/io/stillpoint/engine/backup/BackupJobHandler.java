@@ -92,8 +92,8 @@ abstract class BackupJobHandler implements JobHandler {
     return step instanceof Step.More ? new Step.More(position()) : step;
   }
 
-  /** Only shows the runner that the job advances. The job resumes from its record. */
-  private Bytes position() {
+  /** Returns the runner's checkpoint. By default it only shows that the job advances. */
+  Bytes position() {
     JobStatus status = status();
     return Bytes.utf8(
         List.of(

@@ -68,6 +68,7 @@ public final class BackupMaintenance {
       report(scheduler.run(now));
       if (now.isAfter(nextPurge)) {
         context.jobs().purge(now);
+        new Verifications(context.registry()).purge();
         nextPurge = now.plus(Duration.ofHours(1));
       }
     } catch (BackupException e) {

@@ -11,17 +11,20 @@ import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Starts scheduled backups and deletes those beyond their retention. It keeps no state, and every
- * server runs it.
+ * Starts scheduled backups and verifications, and deletes backups beyond their retention. It keeps
+ * no state, and every server runs it.
  */
 record BackupScheduler(BackupContext context, BackupService service) {
   /** The longest interval between attempts for one table, until a period has its backup. */
@@ -36,16 +39,21 @@ record BackupScheduler(BackupContext context, BackupService service) {
           context.catalog().list().stream()
               .filter(backup -> backup.info().schedule().equals(schedule.name()))
               .collect(Collectors.groupingBy(backup -> backup.info().table().id()));
+      Set<TableId> verified = schedule.job().equals("backup") ? null : verified(schedule, now);
       for (TableRegistration table : context.registry().listAll(TableData.defaultDeadline())) {
         try {
-          if (schedule.covers(table.name())) {
+          if (verified == null && schedule.covers(table.name())) {
             apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now);
+          } else if (verified != null
+              && schedule.covers(table.name())
+              && !verified.contains(table.table())) {
+            start(schedule, table, now);
           }
         } catch (StorageException | ServiceException | BackupException e) {
           problems.add(
               "Schedule '"
                   + schedule.name()
-                  + "' cannot back up '"
+                  + (verified == null ? "' cannot back up '" : "' cannot verify '")
                   + table.name()
                   + "': "
                   + e.getMessage());
@@ -72,6 +80,30 @@ record BackupScheduler(BackupContext context, BackupService service) {
             .anyMatch(backup -> schedule.periodStart(backup.created()).equals(period))) {
       return;
     }
+    start(schedule, table, now);
+  }
+
+  /** Returns the tables whose verification is running, or has started in this period. */
+  private Set<TableId> verified(Schedule schedule, Instant now) {
+    // Read the jobs first. A job that finishes in between has then stored its result.
+    Set<TableId> tables = new HashSet<>();
+    context
+        .jobs()
+        .active(job -> job.kind() == BackupJob.Kind.VERIFY)
+        .forEach(job -> tables.add(job.table().id()));
+    new Verifications(context.registry())
+        .list().stream()
+            .filter(last -> last.archive() == schedule.job().equals("verify-archive"))
+            .filter(last -> !last.time().isBefore(schedule.periodStart(now)))
+            .forEach(last -> tables.add(last.table()));
+    return tables;
+  }
+
+  private void start(Schedule schedule, TableRegistration table, Instant now) {
+    Instant period = schedule.periodStart(now);
+    BackupJob.Kind kind =
+        schedule.job().equals("backup") ? BackupJob.Kind.BACKUP : BackupJob.Kind.VERIFY;
+    boolean archive = schedule.job().equals("verify-archive");
     // All servers compute the same job ID, so the queue accepts one. The epoch keeps it unique
     // after a database restore.
     Instant due =
@@ -87,11 +119,12 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .locator()
         .locate(table, TableData.defaultDeadline())
         .filter(LocatedTable::serves)
+        .filter(located -> !archive || ChangeLogSettings.of(located.definition()).hasRecovery())
         .ifPresent(
             located ->
                 service.start(
-                    BackupJob.create(
-                            BackupJob.Kind.BACKUP, located.definition(), due, suffix, context.now())
+                    BackupJob.create(kind, located.definition(), due, suffix, context.now())
+                        .with(Parameter.ARCHIVE, archive ? "true" : null)
                         .with(Parameter.SCHEDULE, schedule.name())
                         .with(Parameter.NAME, "scheduled-" + schedule.name())));
   }

@@ -82,6 +82,8 @@ public final class BackupService implements AutoCloseable {
   /** Separate, so that a restore never waits for a slow backup. */
   private final JobSlots loadSlots = new JobSlots(Runtime.getRuntime().maxMemory());
 
+  private final JobSlots verifySlots = new JobSlots(Runtime.getRuntime().maxMemory());
+
   private final StoreCalls storeCalls;
 
   /** Wakes the requests that wait for their jobs to start, by job ID. */
@@ -167,6 +169,7 @@ public final class BackupService implements AutoCloseable {
                 () -> onStarted(job));
         case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
         case DELETE -> new DeleteHandler(context, helpers, job);
+        case VERIFY -> new VerifyHandler(context, helpers, job, verifySlots, queued.progress());
       };
     }
   }
@@ -335,7 +338,8 @@ public final class BackupService implements AutoCloseable {
                     || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
   }
 
-  BackupJob start(BackupJob request) {
+  /** Queues a job that needs no preparation, such as a VERIFY job. */
+  public BackupJob start(BackupJob request) {
     BackupJob job = prepare(request);
     jobs().submit(job);
     runner.wake();
@@ -358,7 +362,7 @@ public final class BackupService implements AutoCloseable {
     if (request.kind() == Kind.EXPORT) {
       context.store(request);
       BackupStore.requireInside(request.requireFolder());
-    } else if (request.kind() != Kind.IMPORT) {
+    } else if (request.kind() != Kind.IMPORT && request.kind() != Kind.VERIFY) {
       requireSharedStore();
     }
     return request

@@ -81,7 +81,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     problems.add(service.stores().problem());
     problems.add(saver.problem());
     try {
-      problems.addAll(failedBackups());
+      problems.addAll(failures(service, registry, BackupJob.Kind.BACKUP));
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
@@ -91,17 +91,23 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
         : new Result(Result.Status.WARN, String.join(" ", problems));
   }
 
-  private List<String> failedBackups() {
+  /** Describes the tables whose last job of a kind has failed. */
+  static List<String> failures(BackupService service, NameRegistry registry, BackupJob.Kind kind) {
     Map<TableId, BackupJob> latest = new HashMap<>();
     service.jobs().all().stream()
-        .filter(job -> job.kind() == BackupJob.Kind.BACKUP && job.status().isFinished())
+        .filter(job -> job.kind() == kind && job.status().isFinished())
         .forEach(job -> latest.put(job.table().id(), job));
     return registry.listAll(TableData.defaultDeadline()).stream()
         .map(row -> latest.get(row.table()))
         .filter(job -> job != null && job.status().state() == JobStatus.State.FAILED)
         .map(
             job ->
-                "The last backup of '" + job.table().name() + "' failed: " + job.status().problem())
+                (kind == BackupJob.Kind.BACKUP
+                        ? "The last backup of '"
+                        : "The last verification of '")
+                    + job.table().name()
+                    + "' failed: "
+                    + job.status().problem())
         .toList();
   }
 }

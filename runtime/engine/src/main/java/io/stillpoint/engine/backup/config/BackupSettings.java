@@ -34,7 +34,7 @@ public record BackupSettings(
           + S3_KEYS
           + "))?|bucket\\.[\\w.-]+\\.(location|accounts|"
           + S3_KEYS
-          + ")|schedule\\.[\\w-]{1,64}\\.(tables|every|at|keep)";
+          + ")|schedule\\.[\\w-]{1,64}\\.(job|tables|every|at|keep)";
 
   /** A location in which the given accounts may read everything and create exports. */
   public record Bucket(StoreLocation location, List<String> accounts) {}

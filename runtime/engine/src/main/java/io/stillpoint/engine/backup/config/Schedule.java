@@ -11,13 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Calls for one backup of each matching table, in any account, per period.
+ * Calls for one backup or verification of each matching table, in any account, per period.
  *
+ * @param job {@code backup}, {@code verify} or {@code verify-archive}
  * @param at the UTC time of day to which periods are aligned
  * @param keep the number of complete backups to retain per table
  */
 public record Schedule(
-    String name, List<Placement> tables, Duration every, LocalTime at, int keep) {
+    String name, String job, List<Placement> tables, Duration every, LocalTime at, int keep) {
   private static final Pattern PERIOD = Pattern.compile("([1-9]\\d{0,3})([mhd])");
 
   static Schedule parse(String name, InstanceConfiguration values) {
@@ -26,6 +27,10 @@ public record Schedule(
     String at = values.text(key + ".at", "00:00");
     String tables = values.text(key + ".tables", "*");
     int keep = values.number(key + ".keep", 7);
+    String job = values.text(key + ".job", "backup");
+    require(
+        job.matches("backup|verify(-archive)?"),
+        key + ".job must be backup, verify or verify-archive");
     require(period.matches(), key + ".every must be a period such as 30m, 6h or 1d");
     require(at.matches("([01]\\d|2[0-3]):[0-5]\\d"), key + ".at must be a UTC time such as 02:30");
     require(
@@ -35,6 +40,7 @@ public record Schedule(
     Duration every = Duration.parse((period.group(2).equals("d") ? "P" : "PT") + period.group());
     return new Schedule(
         name,
+        job,
         Stream.of(tables.split(" *, *")).map(pattern -> new Placement(pattern, "")).toList(),
         every,
         LocalTime.parse(at),

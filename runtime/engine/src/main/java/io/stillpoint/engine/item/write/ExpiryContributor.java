@@ -25,6 +25,13 @@ final class ExpiryContributor implements WriteContributor {
   }
 
   @Override
+  public List<Integer> completeSpaces(TableDefinition table) {
+    return table.setting(TimeToLive.SETTING).filter(TimeToLive::backfilling).isPresent()
+        ? List.of()
+        : spaces(table);
+  }
+
+  @Override
   public boolean needsOldImage(TableDefinition table) {
     return table.setting(TimeToLive.SETTING).isPresent();
   }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.List;
@@ -23,6 +24,14 @@ final class IndexContributor implements WriteContributor {
   @Override
   public List<Integer> spaces(TableDefinition table) {
     return table.indexes().stream().map(IndexDefinition::space).toList();
+  }
+
+  @Override
+  public List<Integer> completeSpaces(TableDefinition table) {
+    return table.indexes().stream()
+        .filter(index -> index.isMaintained() && index.status() != IndexStatus.CREATING)
+        .map(IndexDefinition::space)
+        .toList();
   }
 
   @Override

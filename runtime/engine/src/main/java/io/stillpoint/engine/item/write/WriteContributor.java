@@ -36,6 +36,11 @@ interface WriteContributor {
    */
   List<Integer> spaces(TableDefinition table);
 
+  /** Returns the {@link #spaces} that are neither being backfilled nor being deleted. */
+  default List<Integer> completeSpaces(TableDefinition table) {
+    return spaces(table);
+  }
+
   /**
    * Returns whether every write to a table must read the old item first, which rules out blind
    * writes.

@@ -51,6 +51,14 @@ public final class WriteContributors {
     return spaces(table, Treatment.DERIVE);
   }
 
+  /** Returns the derived spaces that must hold exactly the entries that the items imply. */
+  public static List<Integer> completeSpaces(TableDefinition table) {
+    return ALL.stream()
+        .filter(contributor -> contributor.descriptor().swap() == Treatment.DERIVE)
+        .flatMap(contributor -> contributor.completeSpaces(table).stream())
+        .toList();
+  }
+
   /** Passes each entry that a stored item implies, and its space, to {@code out}. */
   public static void derive(TableDefinition table, Entry item, ObjIntConsumer<Entry> out) {
     ALL.forEach(contributor -> contributor.derive(table, item, out));

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.job.transfer;
 
 import io.stillpoint.api.backend.ScanOrder;
+import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
@@ -17,6 +18,7 @@ import io.stillpoint.api.storage.LoadedItem;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
@@ -92,9 +94,12 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
    * Reads a page in scan order, starting at an inclusive key or, if that is null, at the beginning.
    */
   public Page page(int space, @Nullable EntryKey from, int limit) {
-    KeyRange range = new KeyRange.OfSpace(from, null);
+    return page(space, new KeyRange.OfSpace(from, null), limit, Fetch.VALUES);
+  }
+
+  private Page page(int space, KeyRange range, int limit, Fetch fetch) {
     RangeRequest request =
-        new RangeRequest(copy.stored().at(), space, range, limit, PAGE_BYTES, Fetch.VALUES, true);
+        new RangeRequest(copy.stored().at(), space, range, limit, PAGE_BYTES, fetch, true);
     return call(storage -> Stages.await(storage.range(request, defaultDeadline())));
   }
 
@@ -103,6 +108,38 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     BatchSizer pages = batchSizer("read " + space, MAX_PAGE_ENTRIES);
     int entries = Math.min(limit, pages.size());
     return pages.call(entries, () -> page(space, from, entries));
+  }
+
+  /** Like {@link #sizedPage}, but an entry that the backend finds damaged has an empty value. */
+  public Page salvagedPage(int space, @Nullable EntryKey from, int limit) {
+    BatchSizer pages = batchSizer("read " + space, MAX_PAGE_ENTRIES);
+    int entries = Math.min(limit, pages.size());
+    return pages.call(entries, () -> salvage(space, new KeyRange.OfSpace(from, null), entries));
+  }
+
+  /** Reads one entry as {@link #salvagedPage} does. Returns null if it is absent. */
+  public @Nullable Entry salvage(int space, EntryKey key) {
+    SortRange only = new SortRange(key.sort(), key.sort().next());
+    List<Entry> found =
+        salvage(space, new KeyRange.OfPartition(key.partition(), only, false), 1).entries();
+    return found.isEmpty() ? null : found.get(0);
+  }
+
+  /** Like {@link #lookUp}, but passes damaged entries too, and then repeats some of the others. */
+  public void salvage(int space, List<EntryKey> keys, ObjIntConsumer<@Nullable Entry> out) {
+    try {
+      lookUp(space, keys, out);
+    } catch (InternalException damaged) {
+      IntStream.range(0, keys.size()).forEach(i -> out.accept(salvage(space, keys.get(i)), i));
+    }
+  }
+
+  private Page salvage(int space, KeyRange range, int limit) {
+    try {
+      return page(space, range, limit, Fetch.VALUES);
+    } catch (InternalException damaged) {
+      return limit > 1 ? salvage(space, range, limit / 2) : page(space, range, 1, Fetch.KEYS);
+    }
   }
 
   /**

@@ -1,0 +1,43 @@
+package io.stillpoint.console.backup;
+
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.TableVerifier;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Shows the results of verifications, including scheduled ones. */
+@Command(
+    name = "table:verifications",
+    header = "Shows each table's last verification, and the keys that mismatched.",
+    footer = "  table:verifications --json")
+public final class TableVerifications extends ReadOnlyCommand {
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute(Shell shell) {
+    return output.render(shell.service(TableVerifier.class).list(), TableVerifications::format);
+  }
+
+  static String format(List<TableVerifier.Summary> results) {
+    TextTable text =
+        new TextTable("ACCOUNT", "TABLE", "SCOPE", "STARTED", "#ITEMS", "#MISMATCHES", "#REPAIRED");
+    StringBuilder findings = new StringBuilder();
+    for (TableVerifier.Summary last : results) {
+      text.row(
+          last.account(),
+          last.table(),
+          last.scope(),
+          Formats.time(last.time()),
+          Formats.count(last.items()),
+          Formats.count(last.mismatches()),
+          Formats.count(last.repaired()));
+      last.findings().forEach(line -> findings.append("\n" + last.table() + ": " + line));
+    }
+    return results.isEmpty() ? "No table has been verified." : text.toString() + findings;
+  }
+}

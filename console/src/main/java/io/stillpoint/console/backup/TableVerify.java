@@ -1,0 +1,54 @@
+package io.stillpoint.console.backup;
+
+import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.TableVerifier;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Verifies a table while it serves. */
+@Command(
+    name = "table:verify",
+    header = "Checks a table's items, indexes and recovery archive while it serves.",
+    description = "Exits with status 1 if a mismatch remains.",
+    footer = {"  table:verify Music --archive", "  table:verify Music --repair --rate 5000"})
+public final class TableVerify extends JobCommand {
+  @Parameters(paramLabel = "TABLE", description = "The table to verify.")
+  String table;
+
+  @Option(names = "--archive", description = "Also compare the table with its recovery archive.")
+  boolean archive;
+
+  @Option(names = "--repair", description = "Rewrite wrong index and TTL entries.")
+  boolean repair;
+
+  @Option(names = "--rate", paramLabel = "N", description = "Scan at most N entries per second.")
+  long rate;
+
+  @Mixin AccountOption account;
+
+  @Override
+  String start(Shell shell) {
+    return shell.service(TableVerifier.class).start(account.id(), table, archive, repair, rate);
+  }
+
+  @Override
+  String render(Shell shell, JobSummary job) {
+    List<TableVerifier.Summary> results =
+        shell.service(TableVerifier.class).list().stream()
+            .filter(
+                last -> last.account().equals(job.account()) && last.table().equals(job.table()))
+            .filter(last -> archive || last.scope().equals("table"))
+            .toList();
+    String text = output.render(results, TableVerifications::format);
+    if (results.stream().anyMatch(last -> last.unrepaired() > 0)) {
+      throw CommandException.failedWithOutput(text, "Table '" + table + "' has mismatches.");
+    }
+    return text;
+  }
+}
