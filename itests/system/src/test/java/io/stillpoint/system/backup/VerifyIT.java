@@ -12,7 +12,6 @@ import io.stillpoint.system.dynamics.TableWorkload;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,13 +51,10 @@ class VerifyIT {
       AdminClient admin = new AdminClient(server);
       for (List<String> swap :
           List.of(List.of("backend:swap", "busy", "--to", "ring"), List.of("swap:back", "busy"))) {
-        CompletableFuture<String> moved =
-            CompletableFuture.supplyAsync(
-                () -> admin.shell(swap.get(0), swap.stream().skip(1).toArray(String[]::new)));
+        admin.shell(swap.get(0), swap.stream().skip(1).toArray(String[]::new));
         do {
           admin.shell("table:verify", "busy", "--rate", "200");
-        } while (!moved.isDone());
-        moved.join();
+        } while (!admin.shell("swap:status", "busy", "--json").contains("\"CUT_OVER\""));
         admin.shell("table:verify", "busy", "--archive");
       }
       load.stop();

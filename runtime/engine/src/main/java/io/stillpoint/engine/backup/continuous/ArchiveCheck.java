@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares a table with the replay of its archive, while clients write.
  *
- * <p>It notes the latest restorable time, scans the table, and waits until the archive has every
- * write that the scan could have seen. What the scan found under a key must then be the archive's
- * state at the noted time, or a later version. The keys of both sides meet in a {@link SpillFile}.
+ * <p>It lets the archive catch up, notes its latest restorable time, scans the table, and waits
+ * until the archive has every write that the scan could have seen. What the scan found under a key
+ * must then be the archive's state at the noted time, or a later version. The keys of both sides
+ * meet in a {@link SpillFile}.
  */
 public final class ArchiveCheck extends Check {
   private static final byte SCANNED = 0;
@@ -54,6 +55,9 @@ public final class ArchiveCheck extends Check {
 
   /** Null until the archive can restore the table. */
   private @Nullable Replay replay;
+
+  /** The log's time that the archive must pass before the check goes on, or -1 if none is set. */
+  private long awaited = -1;
 
   public ArchiveCheck(
       ChangeLogs logs, BackupStore store, long estimatedItems, Verification result) {
@@ -71,8 +75,7 @@ public final class ArchiveCheck extends Check {
     }
     try {
       if (replay == null) {
-        Archive archive =
-            findArchive(table).filter(found -> found.cycleAt(found.latest()) >= 0).orElse(null);
+        Archive archive = caughtUp(table, until).orElse(null);
         if (archive == null) {
           return State.WAITING;
         }
@@ -88,6 +91,20 @@ public final class ArchiveCheck extends Check {
       report(() -> "Cannot replay the archive: " + e.getMessage(), false);
       return State.DONE;
     }
+  }
+
+  /** Returns the archive once it can restore every write that was visible at the first call. */
+  private Optional<Archive> caughtUp(TableDefinition table, Deadline until) {
+    if (awaited < 0) {
+      awaited =
+          logs.withLog(table, log -> logs.sequencer().catchUp(log, until) ? log.head().time() : -1);
+    }
+    Optional<Archive> archive =
+        findArchive(table)
+            .filter(found -> awaited >= 0 && WriteTimes.of(found.latest()) > awaited)
+            .filter(found -> found.cycleAt(found.latest()) >= 0);
+    awaited = archive.isPresent() ? -1 : awaited;
+    return archive;
   }
 
   /** Loads the archive that the table's log continues. Returns empty if it has not started. */
@@ -139,10 +156,6 @@ public final class ArchiveCheck extends Check {
     private final FileChannel keys = SpillFile.openTemporary();
     private final List<ArchiveFile> files = new ArrayList<>();
     private boolean scanned;
-
-    /** No write that the scan has seen is later in the log. Negative until that is known. */
-    private long end = -1;
-
     private boolean listed;
     private int nextFile;
 
@@ -160,12 +173,8 @@ public final class ArchiveCheck extends Check {
       TableDefinition table = data.copy().definition();
       if (!scanned) {
         scan(read(data, Spaces.ITEMS, limit));
-      } else if (end < 0) {
-        end =
-            logs.withLog(
-                table, log -> logs.sequencer().catchUp(log, until) ? log.head().time() : -1);
       } else if (!listed) {
-        listed = listFiles(table);
+        caughtUp(table, until).ifPresent(this::listFiles);
         return listed ? State.MORE : State.WAITING;
       } else if (nextFile < files.size()) {
         long source = (long) nextFile << Integer.SIZE;
@@ -203,20 +212,15 @@ public final class ArchiveCheck extends Check {
       versions.add(digest, value -> value.put(side).putInt(checksum).putLong(source));
     }
 
-    /** Lists the files to replay, or returns false if the archive is still behind the scan. */
-    private boolean listFiles(TableDefinition table) {
-      Archive archive =
-          findArchive(table)
-              .filter(found -> found.id().equals(start.id()) && found.cycleAt(start.latest()) >= 0)
-              .orElseThrow(() -> new TransientException("The archive has been replaced."));
-      if (WriteTimes.of(archive.latest()) <= end) {
-        return false;
+    private void listFiles(Archive archive) {
+      if (!archive.id().equals(start.id()) || archive.cycleAt(start.latest()) < 0) {
+        throw new TransientException("The archive has been replaced.");
       }
       List<Cycle> cycles =
           archive.cycles().subList(archive.cycleAt(start.latest()), archive.cycles().size());
       files.addAll(cycles.get(0).base().files(store, archive.folder()));
       cycles.forEach(cycle -> files.addAll(cycle.log().files(store, archive.folder())));
-      return true;
+      listed = true;
     }
 
     private boolean compareNext(TableDefinition table) throws IOException {
