@@ -6,6 +6,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.backup.BackupJob.Kind;
@@ -228,6 +229,13 @@ public final class BackupService implements AutoCloseable {
           .add(DEPLOYMENT, "id", Bytes.utf8(UUID.randomUUID().toString()));
     }
     return findDeployment().orElseThrow();
+  }
+
+  /** Returns whether this deployment has completed the disaster recovery of a lost table. */
+  public boolean wasRecovered(TableId lost) {
+    return new Metadata(context.registry())
+        .get(RecoveredTable.COLLECTION, lost.toString())
+        .isPresent();
   }
 
   /** Returns the definition of a table that can be backed up or exported. */

@@ -17,6 +17,7 @@ import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
@@ -190,6 +191,12 @@ final class LoadHandler extends BackupJobHandler {
             target.copy(),
             table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
     context.tables().update(active.stored(), active.instance());
+    table
+        .setting(RestoreSummary.ORIGIN)
+        .ifPresent(
+            lost ->
+                new Metadata(context.registry())
+                    .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
     context.onStep().accept(BackupStep.ACTIVATED);
     return complete();
   }

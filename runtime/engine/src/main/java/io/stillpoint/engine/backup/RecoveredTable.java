@@ -10,6 +10,9 @@ import java.util.List;
 
 /** Defines what disaster recovery adds to a table that a DynamoDB restore would create. */
 public final class RecoveredTable {
+  /** The metadata store's collection with the IDs of the lost tables that have been recovered. */
+  static final String COLLECTION = "recovered";
+
   private RecoveredTable() {}
 
   /** Names the settings that {@link #withSettings} carries over. */

@@ -3,6 +3,7 @@ package io.stillpoint.engine.backup;
 import static io.stillpoint.engine.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,9 +12,12 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.DisasterRecovery.Action;
 import io.stillpoint.engine.admin.DisasterRecovery.Plan;
 import io.stillpoint.engine.admin.DisasterRecovery.Request;
+import io.stillpoint.engine.admin.impl.StateSaver;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
@@ -336,5 +340,85 @@ class DisasterRecoveryTest {
     assertActions("Damaged=RESTORED Music=RESTORED Taken=BLOCKED", recover(next, ALL));
     assertItems(2, next, "Music");
     assertItems(1, next, "Taken");
+  }
+
+  @Test
+  void ignoresNamesakeThatClientCreatedOnNewServer() {
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 3);
+    saveAndLose(lost);
+
+    BackupServer next = start("next");
+    createAndBackUp(next, "Music", 0);
+    assertActions("Music=BLOCKED", next.recovery.plan(ALL));
+    delete(next, "Music");
+    recover(next, ALL);
+    assertItems(3, next, "Music");
+  }
+
+  @Test
+  void recoversTableAgainOnlyOnRequestAndFromItsLatestData() {
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 1);
+    saveAndLose(lost);
+
+    BackupServer next = start("next");
+    next.engine.clock.advance(Duration.ofHours(1));
+    recover(next, ALL);
+    next.put("Music", 1, "after the recovery");
+    backUp(next, "Music");
+    delete(next, "Music");
+    assertAll(
+        () -> assertActions("Music=SKIP", next.recovery.plan(ALL)),
+        () -> assertActions("Music=RESTORED", recover(next, new Request(null, null, null, true))),
+        () -> assertItems(2, next, "Music"),
+        () -> assertActions("Music=SKIP", next.recovery.plan(ALL)));
+  }
+
+  @Test
+  void asksBeforeUsingStateOfContemporaryDeployment() {
+    BackupServer production = start("production");
+    createAndBackUp(production, "Music", 1);
+    production.saver.run();
+    BackupServer staging = start("staging");
+    key(staging, "tester");
+    staging.saver.run();
+    Request deleted = new Request(null, null, null, true);
+    assertContains(
+        "(this server)",
+        assertThrows(AdminException.class, () -> production.recovery.plan(deleted)).getMessage());
+  }
+
+  @Test
+  void saysThatArchiveIsMissing() throws IOException {
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 1);
+    enableRecovery(lost, "Music");
+    saveAndLose(lost);
+    Files.move(folder.resolve("store/continuous"), folder.resolve("not-copied"));
+    assertContains("no usable archive", start("next").recovery.plan(ALL).tables().get(0).note());
+  }
+
+  @Test
+  void remembersRevocationsAfterRecoveryWithoutKeysAndRestart() {
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 1);
+    String leaked = key(lost, "leaked");
+    lost.keys.revoke(leaked);
+    saveAndLose(lost);
+
+    BackupServer next = start("next");
+    recover(next, ALL);
+    next.saver.run();
+    KeyRing restarted =
+        TestKeys.supplied(next.engine.registry, folder.resolve("next/keys"), leaked);
+    assertEquals(
+        Map.of("supplied-" + leaked, KeyRecovery.Outcome.REVOKED_HERE),
+        new KeyRecovery(restarted).restore(Map.of(), Set.of(leaked), null, false));
+    StateSaver saver =
+        new StateSaver(next.engine.backends, next.engine.registry, next.service, restarted);
+    saver.run();
+    saver.close();
+    assertEquals(Set.of(), TestKeys.usable(restarted));
   }
 }

@@ -16,6 +16,7 @@ import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -40,8 +41,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Implements {@link DisasterRecovery} with ordinary restore jobs. It keeps no record of a recovery:
- * each call compares the store with the tables and keys that exist.
+ * Implements {@link DisasterRecovery} with ordinary restore jobs. Each call compares the store with
+ * the tables and keys that exist.
  */
 @Component(service = DisasterRecovery.class)
 public final class DisasterRecoveryAdmin implements DisasterRecovery {
@@ -139,6 +140,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
                           new KeyStep(name, apply ? Action.RESTORED : Action.RESTORE, "");
                       case PRESENT -> new KeyStep(name, Action.RESTORED, "");
                       case REVOKED -> new KeyStep(name, Action.SKIP, "It was revoked.");
+                      case REVOKED_HERE ->
+                          new KeyStep(
+                              name,
+                              Action.SKIP,
+                              "The store lists this server's key as revoked, so --yes revokes it.");
                       case NO_AUTH ->
                           new KeyStep(name, Action.SKIP, "The server runs with --no-auth.");
                       case NAME_TAKEN ->
@@ -148,7 +154,9 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
                               "Another key has this name. Revoke that one first.");
                       case NEEDS_MASTER_KEY ->
                           new KeyStep(
-                              name, Action.SKIP, "Give its master key with --master-key-file.");
+                              name,
+                              Action.SKIP,
+                              "Give its master key with --master-key-file. A server without keys accepts unsigned requests.");
                     }));
     return steps;
   }
@@ -218,6 +226,9 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
                     ? "It has neither a backup nor an archive, so it cannot be restored."
                     : "It was deleted, or belongs to another deployment. See --deleted and --from.");
       }
+      if ((existing == null || !isRecoveredFrom(existing, source)) && selector.isDone(source)) {
+        return step(Action.SKIP, "It was recovered, and deleted since. See --deleted.");
+      }
       TableDefinition definition = selector.definition(choice, source);
       settings = RecoveredTable.describeSettings(definition);
       pausedTtl = definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute).orElse("");
@@ -241,12 +252,19 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       }
     }
 
+    private static boolean isRecoveredFrom(TableInfo table, RestoreSource source) {
+      return table
+          .definition()
+          .setting(RestoreSummary.ORIGIN)
+          .equals(Optional.of(source.table().id()));
+    }
+
     private TableStep compare(TableInfo existing, RestoreSource source) {
       TableDefinition table = existing.definition();
       if (existing.status() == TableStatus.DELETING) {
         return step(Action.BLOCKED, "A table with this name is being deleted. Try again shortly.");
       }
-      if (!table.setting(RestoreSummary.ORIGIN).equals(Optional.of(source.table().id()))) {
+      if (!isRecoveredFrom(existing, source)) {
         return step(
             Action.BLOCKED, "Another table has this name. Delete it, or restore to a new name.");
       }
@@ -268,6 +286,10 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
     private TableStep restore(RestoreSource source, TableDefinition definition, boolean apply) {
       time = source.time();
       String note = place();
+      if (ChangeLogSettings.of(definition).hasRecovery() && !selector.hasArchive(source)) {
+        note =
+            ("The store has no usable archive of it, so later writes are missing. " + note).strip();
+      }
       RestoreSummary summary =
           new RestoreSummary(
               source.backup() == null ? "" : source.backup().arn(),

@@ -48,6 +48,7 @@ final class SourceSelector {
   /** The tables of the other deployments, and of this server. */
   private final Set<TableId> foreign = new HashSet<>();
 
+  private final RestoreSource.Listing listing;
   private final BackupService service;
   private final boolean unlisted;
 
@@ -55,16 +56,20 @@ final class SourceSelector {
     this.service = service;
     unlisted = request.unlisted();
     List<SavedState> states = SavedState.loadAll(service.stores().store());
-    state = select(states, request.deployment(), service.findDeployment().orElse(""));
+    String own = service.findDeployment().orElse("");
+    state = select(states, request.deployment(), own);
     for (SavedState each : states) {
       // A key may have been restored to another deployment, and revoked there.
       revoked.addAll(each.revoked());
-      each.tables().forEach(table -> foreign.add(table.id()));
+      if (!each.deployment().equals(own)) {
+        each.tables().forEach(table -> foreign.add(table.id()));
+      }
     }
     registry.listAll(TableData.defaultDeadline()).forEach(row -> foreign.add(row.table()));
+    listing = RestoreSource.list(service);
   }
 
-  private static @Nullable SavedState select(
+  private @Nullable SavedState select(
       List<SavedState> states, @Nullable String requested, String own) {
     List<SavedState> candidates =
         states.stream()
@@ -74,15 +79,20 @@ final class SourceSelector {
                         ? !each.deployment().equals(own)
                         : each.deployment().equals(requested))
             .toList();
-    if (candidates.size() == 1) {
+    // A state with recovered tables is that of a recovery, and not one to recover from.
+    Optional<SavedState> original =
+        states.stream()
+            .filter(each -> requested == null && each.deployment().equals(own))
+            .filter(each -> each.tables().stream().allMatch(table -> origin(table).isEmpty()))
+            .findAny();
+    if (candidates.size() == 1
+        && original
+            .filter(each -> unlisted || hadTables(each, candidates.get(0).time()))
+            .isEmpty()) {
       return candidates.get(0);
     }
     if (candidates.isEmpty() && requested == null) {
-      // A state with recovered tables is that of a recovery from a store that had no state.
-      return states.stream()
-          .filter(each -> each.tables().stream().allMatch(table -> origin(table).isEmpty()))
-          .findAny()
-          .orElse(null);
+      return original.orElse(null);
     }
     StringBuilder message =
         new StringBuilder(
@@ -100,6 +110,23 @@ final class SourceSelector {
     throw new AdminException(message.toString());
   }
 
+  /** A deployment that had tables while another one was running is not its replacement. */
+  private static boolean hadTables(SavedState state, Instant time) {
+    return state.tables().stream()
+        .map(SavedState.Table::definition)
+        .anyMatch(table -> table != null && table.created().isBefore(time));
+  }
+
+  /** Returns whether this deployment has recovered a table before, and no repetition is wanted. */
+  boolean isDone(RestoreSource source) {
+    return !unlisted && service.wasRecovered(source.table().id());
+  }
+
+  boolean hasArchive(RestoreSource source) {
+    return listing.sources().stream()
+        .anyMatch(each -> each.backup() == null && each.table().id().equals(source.table().id()));
+  }
+
   Optional<SavedState> state() {
     return Optional.ofNullable(state);
   }
@@ -111,7 +138,6 @@ final class SourceSelector {
 
   /** Returns one choice for each name, ordered by account and name. */
   List<Choice> choices() {
-    RestoreSource.Listing listing = RestoreSource.list(service);
     Map<String, List<RestoreSource>> sources =
         listing.sources().stream()
             .collect(Collectors.groupingBy(source -> RestoreSource.tableOf(source.folder())));
@@ -134,28 +160,40 @@ final class SourceSelector {
               .map(damaged -> damaged.problem() + " To use older data, remove " + damaged.folder())
               .collect(Collectors.joining(" "));
       String[] parts = name.split("/", -1);
-      boolean replaced = table != null && source != null && isCreatedAfterSave(source);
-      choices.add(new Choice(parts[0], parts[1], source, replaced ? null : table, damage));
+      choices.add(new Choice(parts[0], parts[1], source, table, damage));
     }
     return choices;
   }
 
   private Optional<RestoreSource> latest(
       List<RestoreSource> sources, SavedState.@Nullable Table saved) {
-    Optional<RestoreSource> recent = newest(sources, this::isCreatedAfterSave);
     if (saved == null) {
-      return recent.or(
-          () ->
-              newest(
-                  sources,
-                  source -> (state == null || unlisted) && !foreign.contains(source.table().id())));
+      return newest(sources, this::isCreatedAfterSave)
+          .or(
+              () ->
+                  newest(
+                      sources,
+                      source ->
+                          (state == null || unlisted) && !foreign.contains(source.table().id())));
     }
+    // A later namesake does not count, because a client may have created it on the new server.
     // Until a recovered table is backed up, its latest saved data is that of its origin.
-    return recent
-        .or(() -> newest(sources, source -> source.table().id().equals(saved.id())))
-        .or(
-            () ->
-                newest(sources, source -> origin(saved).equals(Optional.of(source.table().id()))));
+    return newest(sources, source -> source.table().id().equals(saved.id()))
+        .or(() -> newest(sources, source -> origin(saved).equals(Optional.of(source.table().id()))))
+        .map(source -> unlisted ? followRecoveries(sources, source) : source);
+  }
+
+  /** Returns the data of the last table that was recovered from a source, and lost in turn. */
+  private RestoreSource followRecoveries(List<RestoreSource> sources, RestoreSource source) {
+    Optional<TableId> id = Optional.of(source.table().id());
+    return newest(
+            sources,
+            next ->
+                next.table().setting(RestoreSummary.ORIGIN).equals(id)
+                    && !foreign.contains(next.table().id())
+                    && state().orElseThrow().time().isBefore(next.table().created()))
+        .map(next -> followRecoveries(sources, next))
+        .orElse(source);
   }
 
   /** A deployment that had lived much longer than its last save would have saved again. */

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,8 +107,8 @@ public final class StateSaver {
       // Fails if this server lacks the store's encryption key, before it adds a file without it.
       SavedState.deployments(store).forEach(other -> read(store, other));
     }
-    Set<String> revoked = new HashSet<>(keys.revoked());
-    previous.ifPresent(state -> revoked.addAll(state.revoked()));
+    // After a recovery, the state may be the only record of a revocation.
+    Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
     List<SavedState.Table> known = previous.map(SavedState::tables).orElse(List.of());
     SavedState next = new SavedState(id, now, describe(rows, known), active, revoked);
     if (previous

@@ -25,6 +25,8 @@ public record KeyRecovery(KeyRing ring) {
     RESTORE,
     PRESENT,
     REVOKED,
+    /** An active key of this server has a revoked ID, as a supplied key may. */
+    REVOKED_HERE,
     NAME_TAKEN,
     NO_AUTH,
     NEEDS_MASTER_KEY
@@ -37,9 +39,9 @@ public record KeyRecovery(KeyRing ring) {
         .collect(Collectors.toMap(StoredKey::name, key -> key.encode().utf8()));
   }
 
-  /** Returns the IDs of all keys that this server has seen revoked. */
-  public Set<String> revoked() {
-    return ring.addRevoked(Set.of());
+  /** Revokes the keys with the saved IDs, and returns all IDs that this server has seen revoked. */
+  public Set<String> mergeRevoked(Set<String> saved) {
+    return ring.addRevoked(saved);
   }
 
   /**
@@ -65,6 +67,9 @@ public record KeyRecovery(KeyRing ring) {
     banned.addAll(ring.addRevoked(apply ? revoked : Set.of()));
     List<StoredKey> present = ring.refresh().stream().filter(key -> !key.isRevoked()).toList();
     Map<String, Outcome> outcomes = new TreeMap<>();
+    present.stream()
+        .filter(key -> banned.contains(key.id()))
+        .forEach(key -> outcomes.put(key.name(), Outcome.REVOKED_HERE));
     for (StoredKey key : saved) {
       Optional<String> secret = secret(key, given);
       Outcome outcome = secret.isPresent() ? Outcome.RESTORE : Outcome.NEEDS_MASTER_KEY;
@@ -79,7 +84,7 @@ public record KeyRecovery(KeyRing ring) {
       } else if (apply) {
         secret.ifPresent(text -> ring.add(key, text));
       }
-      outcomes.put(key.name(), outcome);
+      outcomes.putIfAbsent(key.name(), outcome);
     }
     return outcomes;
   }
@@ -88,7 +93,8 @@ public record KeyRecovery(KeyRing ring) {
     try {
       MasterKey master = new MasterKey(SecretReference.parse("masterKey", "file:" + file));
       if (!saved.isEmpty() && saved.stream().noneMatch(master::protects)) {
-        throw new IOException("the saved access keys are encrypted under another one");
+        throw new IOException(
+            "the saved access keys are encrypted under another one. Give the latest if it was rotated, or omit the option to restore only the tables");
       }
       return master;
     } catch (IOException e) {

@@ -12,10 +12,22 @@ public final class TestKeys {
   private TestKeys() {}
 
   public static KeyRing ring(NameRegistry registry, Path folder) {
+    return ring(registry, folder, Map.of());
+  }
+
+  private static KeyRing ring(NameRegistry registry, Path folder, Map<String, String> environment) {
     return new KeyRing(
         registry,
         new KeyFolder(folder, new SettingsSource(EngineSettings.DEFAULT)),
-        StartOptions.of(false, Map.of()));
+        StartOptions.of(false, environment));
+  }
+
+  /** Returns the ring of a server that was started with a supplied key. */
+  public static KeyRing supplied(NameRegistry registry, Path folder, String id) {
+    return ring(
+        registry,
+        folder,
+        Map.of("STILLPOINT_ACCESS_KEY_ID", id, "STILLPOINT_SECRET_ACCESS_KEY", "s".repeat(16)));
   }
 
   /** Returns the IDs of the keys that can sign requests. */
