@@ -6,6 +6,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import java.lang.reflect.Proxy;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,20 @@ class TruncatedSnapshotTest extends BackupFixture {
   void failsBackup(int returned) {
     server.createTable(BackupServer.TABLE, ITEMS, 1);
     openSnapshotsWith(returned, () -> {});
+    String job = server.expect(server.startBackup(), "FAILED").toString();
+    BackupServer.assertContains("ended before it had returned every item", job);
+  }
+
+  @Test
+  void failsBackupThatLacksOnlyLastOfManyLongKeys() {
+    server.client.ok(
+        "CreateTable", "{'TableName':'Music'," + BackupServer.SCHEMA.replace("'N'", "'S'") + "}");
+    server.engine.awaitStatus(BackupServer.TABLE, "ACTIVE");
+    for (int i = 0; i < 1000; i++) {
+      String key = "TENANT#acme#USER#" + UUID.nameUUIDFromBytes(new byte[i]);
+      server.client.ok("PutItem", "{'TableName':'Music','Item':{'k':{'S':'" + key + "'}}}");
+    }
+    openSnapshotsWith(999, () -> {});
     String job = server.expect(server.startBackup(), "FAILED").toString();
     BackupServer.assertContains("ended before it had returned every item", job);
   }

@@ -53,7 +53,6 @@ final class TableMover {
           Action.START_CAPTURE,
           Action.CREATE_TARGET,
           Action.REUSE_TARGET,
-          Action.FENCE_TARGET,
           Action.COPY,
           Action.CATCH_UP,
           Action.VERIFY);
@@ -71,7 +70,10 @@ final class TableMover {
 
   /** Takes or releases the slot as an action requires. Returns false if the swap must wait. */
   static boolean admit(SwappedTable table, Action action, Slots.Slot slot) {
-    if (!LOADING.contains(action)) {
+    if (action == Action.FENCE_TARGET) {
+      // Precedes the retry of any action, so it must neither cost a slot nor delay a cutover.
+      return true;
+    } else if (!LOADING.contains(action)) {
       slot.close();
     } else if (!slot.tryAcquire(table.targetInstance)) {
       table.waitReason = Slots.waitReason(table.targetInstance);

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.testing.TestBackend;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +28,8 @@ class SlotsTest {
           "local", TestBackend.inMemory(),
           "left", TestBackend.inMemory(),
           "right", TestBackend.inMemory());
-  private final SwapServer server = new SwapServer(instances, (table, step) -> {});
+  private volatile Consumer<SwapStep> onStep = step -> {};
+  private final SwapServer server = new SwapServer(instances, (table, step) -> onStep.accept(step));
   private final Slots slots = server.backends.slots();
 
   @BeforeEach
@@ -66,6 +69,21 @@ class SlotsTest {
     server.awaitSettled("Books");
     assertEquals("right left", server.servedBy("Music") + " " + server.servedBy("Books"));
     assertEquals(List.of(), slots.holders("right"));
+  }
+
+  /** Other tables of its group may have moved already, and transactions fail until it follows. */
+  @Test
+  void retriesFailedCutoverWithoutSlot() {
+    onStep =
+        step -> {
+          if (step == SwapStep.PAUSED && slots.holders("right").isEmpty()) {
+            hold("right");
+            throw new TransientException("The connection was lost.");
+          }
+        };
+    server.swap("Music", "right");
+    server.awaitState("Music", "CUT_OVER");
+    assertEquals(List.of("test"), slots.holders("right"));
   }
 
   @Test
