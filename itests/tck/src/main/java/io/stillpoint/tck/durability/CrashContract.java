@@ -24,8 +24,10 @@ import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Race;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,40 @@ public abstract class CrashContract extends DiskContractTest {
                       "",
                       List.of(after)));
             }
+          }
+        });
+  }
+
+  /** Recovery must keep what it found, and leave the log as usable as a clean start does. */
+  @Test
+  void survivesSecondCrash() throws IOException {
+    recoverFrom(
+        (opener, disk, crashes) -> {
+          BackendUnderTest.Instance child = opener.open();
+          EnumSet.range(Call.JOIN, Call.BATCH).forEach(new Script(() -> child)::run);
+        },
+        (opener, disk, crashes) -> {
+          BackendUnderTest.Instance child = opener.open();
+          Model model = new Model(child::storage);
+          TableId id = TableId.random();
+          List<Runnable> calls =
+              List.of(
+                  () -> {},
+                  () -> model.create(id, "Second", 1),
+                  () -> model.commit(List.of(Script.put(id, Spaces.ITEMS, Script.entry("put")))),
+                  () -> model.load(id, Spaces.ITEMS, List.of(Script.entry("loaded"))),
+                  () -> model.alter(id, text("altered"), Set.of()),
+                  () -> model.delete(id));
+          for (Runnable call : calls) {
+            call.run();
+            String image = disk.savePowerLoss();
+            crashes.add(
+                new Crash(
+                    "DDB-12/power-loss",
+                    "recovered data and the calls after a recovery are synced",
+                    image,
+                    "",
+                    List.of(Script.observe(child))));
           }
         });
   }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,19 +59,24 @@ public abstract class DiskContractTest extends ContractTest {
     disk = Disk.compile(folder.get(), work);
   }
 
-  /** Runs a scenario in a child process, and then recovers from each of its crashes. */
-  final void recoverFrom(Scenario scenario) throws IOException {
+  /**
+   * Runs each scenario in a child process, which is then killed, and recovers from their crashes.
+   */
+  final void recoverFrom(Scenario... scenarios) throws IOException {
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     Disk simulated = disk;
     whileClosed(
         () -> {
-          List<Crash> saved =
-              disk.run(
-                  () -> {
-                    List<Crash> crashes = new CopyOnWriteArrayList<>();
-                    scenario.run(opener, simulated, crashes);
-                    return crashes;
-                  });
+          List<Crash> saved = new ArrayList<>();
+          for (Scenario scenario : scenarios) {
+            saved.addAll(
+                disk.run(
+                    () -> {
+                      List<Crash> crashes = new CopyOnWriteArrayList<>();
+                      scenario.run(opener, simulated, crashes);
+                      return crashes;
+                    }));
+          }
           requireObservable(disk.sawWrites(), "the database's writes, which bypass the C library");
           for (Crash crash : saved) {
             disk.restore(crash.image());

@@ -50,6 +50,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class DiskErrorContract extends DiskContractTest {
   private static final int ENTRIES = 4000;
 
+  /** Separates a cursor's name from the number of entries that it returns before the disk fails. */
+  private static final String AFTER = " after entry ";
+
   @ParameterizedTest
   @ValueSource(strings = {"WRITE", "SYNC"})
   void reportsTrueOutcomeOfFailedWrite(String failing) throws IOException {
@@ -119,9 +122,24 @@ public abstract class DiskErrorContract extends DiskContractTest {
   @Tag("CONF-6")
   void neverTakesFailedReadForAbsence() throws IOException {
     StoredTable table = fill();
-    List<String> reads = new ArrayList<>(List.of("read", "commit", "catalog", "scan", "query"));
+    List<String> reads =
+        new ArrayList<>(
+            List.of(
+                "read",
+                "readEach",
+                "commit",
+                "catalog",
+                "scan",
+                "resumed scan",
+                "index scan",
+                "query",
+                "backward query"));
     if (backendUnderTest().snapshotBehavior().supported()) {
-      reads.addAll(List.of("items", "itemsInAnyOrder", "entries"));
+      reads.add("openTableSnapshot");
+      for (String cursor : List.of("items", "itemsInAnyOrder", "entries")) {
+        IntStream.of(0, 1, ENTRIES / 2, ENTRIES - 150)
+            .forEach(count -> reads.add(cursor + AFTER + count));
+      }
     }
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     Disk simulated = disk;
@@ -194,7 +212,7 @@ public abstract class DiskErrorContract extends DiskContractTest {
       BackendUnderTest.Instance child, Disk disk, TableRevision table, String name, String read) {
     StorageEngine storage = child.storage();
     ReadKey middle = new ReadKey(table.table(), Spaces.ITEMS, key("p", "2500"));
-    if (!read.equals("catalog")) {
+    if (!List.of("catalog", "openTableSnapshot").contains(read)) {
       // Caches the record and the first entry, so that the error strikes further on.
       Stages.await(
           storage.read(
@@ -203,7 +221,7 @@ public abstract class DiskErrorContract extends DiskContractTest {
               true,
               Model.deadline()));
     }
-    if (List.of("items", "itemsInAnyOrder", "entries").contains(read)) {
+    if (read.contains(AFTER)) {
       return missedBySnapshot(
           child.snapshots().openTableSnapshot(ACCOUNT, name, Model.deadline()), disk, read);
     }
@@ -213,6 +231,16 @@ public abstract class DiskErrorContract extends DiskContractTest {
           Collections.frequency(
               Stages.await(storage.read(List.of(table), List.of(middle), true, Model.deadline())),
               null);
+      case "readEach" ->
+          Collections.frequency(
+              Stages.await(
+                  storage.readEach(List.of(table), List.of(middle), true, Model.deadline())),
+              null);
+      case "openTableSnapshot" ->
+          missedBySnapshot(
+              child.snapshots().openTableSnapshot(ACCOUNT, name, Model.deadline()),
+              disk,
+              "items" + AFTER + 0);
       case "commit" -> {
         Change insert =
             Change.put(table.table(), Spaces.ITEMS, middle.key(), Expectation.absent(), text("x"));
@@ -231,13 +259,17 @@ public abstract class DiskErrorContract extends DiskContractTest {
               ? 1
               : 0;
       case "scan" -> ENTRIES - Facts.scan(storage, table, Spaces.ITEMS).size();
+      case "index scan" -> ENTRIES - Facts.scan(storage, table, Spaces.FIRST_INDEX).size();
       default -> {
-        KeyRange backwards = new KeyRange.OfPartition(text("p"), SortRange.ALL, true);
+        KeyRange range =
+            read.equals("resumed scan")
+                ? new KeyRange.OfSpace(key("p", ""), null)
+                : new KeyRange.OfPartition(text("p"), SortRange.ALL, !read.equals("query"));
         Page page =
             Stages.await(
                 storage.range(
                     new RangeRequest(
-                        table, Spaces.ITEMS, backwards, ENTRIES, 4 << 20, Fetch.VALUES, true),
+                        table, Spaces.ITEMS, range, ENTRIES, 4 << 20, Fetch.VALUES, true),
                     Model.deadline()));
         yield page.more() && !page.entries().isEmpty() ? 0 : ENTRIES - page.entries().size();
       }
@@ -245,19 +277,20 @@ public abstract class DiskErrorContract extends DiskContractTest {
   }
 
   private static int missedBySnapshot(TableSnapshot snapshot, Disk disk, String read) {
+    String[] parts = read.split(AFTER, 2);
     try (snapshot) {
       EntryCursor cursor =
-          switch (read) {
+          switch (parts[0]) {
             case "items" -> snapshot.items();
             case "entries" -> snapshot.entries(Spaces.FIRST_INDEX);
             default -> snapshot.itemsInAnyOrder();
           };
-      int count = 0;
-      while (count <= ENTRIES && cursor.next() != null) {
-        if (++count == 1) {
+      int count = -1;
+      do {
+        if (++count == Integer.parseInt(parts[1])) {
           disk.fail(Disk.Fault.READ);
         }
-      }
+      } while (count <= ENTRIES && cursor.next() != null);
       return ENTRIES - count;
     }
   }

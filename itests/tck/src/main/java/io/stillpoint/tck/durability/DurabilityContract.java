@@ -47,12 +47,14 @@ public abstract class DurabilityContract extends ContractTest {
         "PUT",
         "BATCH",
         "DELETE",
+        "PUT_WITH_CHECK",
         "LOCKED_COMMIT",
         "LOAD",
         "LOAD_ITEMS",
         "ALTER",
         "DELETE_TABLE",
         "COMPLETE_JOB",
+        "LARGE_LOAD_ITEMS",
         "LARGE_LOAD"
       })
   void keepsCallWhenKilled(Call last) throws Exception {

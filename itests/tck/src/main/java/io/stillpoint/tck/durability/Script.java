@@ -1,5 +1,6 @@
 package io.stillpoint.tck.durability;
 
+import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.FencingToken;
@@ -46,6 +47,9 @@ final class Script {
     BATCH,
     CONDITIONAL_PUT,
     DELETE,
+    PUT_WITH_INDEX_ENTRY,
+    PUT_WITH_CHECK,
+    DELETE_BATCH,
     PUT_INDEX_ENTRY,
     PUT_TOKEN,
     PUT_WATERMARK,
@@ -54,6 +58,7 @@ final class Script {
     LOCKED_COMMIT,
     LOAD,
     LOAD_LOG,
+    LOAD_TOKENS,
     LOAD_ITEMS,
     ALTER,
     ADD_INDEX,
@@ -72,13 +77,17 @@ final class Script {
     COMPLETE_JOB,
     PUBLISH,
     DELETE_PUBLICATION,
+    HEAVY_BATCH,
     LARGE_BATCH,
+    LARGE_DELETE_BATCH,
+    LARGE_LOAD_ITEMS,
     LARGE_LOAD;
 
     /** Returns whether the call has several parts, of which a crash must leave all or none. */
     boolean isAtomic() {
-      return EnumSet.of(BATCH, ADD_INDEX, DROP_INDEX, DELETE_TABLE, PUBLISH, LARGE_BATCH)
-          .contains(this);
+      return name().endsWith("BATCH")
+          || EnumSet.of(PUT_WITH_INDEX_ENTRY, ADD_INDEX, DROP_INDEX, DELETE_TABLE, PUBLISH)
+              .contains(this);
     }
   }
 
@@ -108,6 +117,22 @@ final class Script {
       case DELETE ->
           model.commit(
               List.of(Change.delete(main, Spaces.ITEMS, entry("BATCH").key(), Expectation.any())));
+      case PUT_WITH_INDEX_ENTRY ->
+          model.commit(
+              List.of(
+                  put(main, Spaces.ITEMS, entry("owner")),
+                  put(main, Spaces.FIRST_INDEX, entry("owner"))));
+      case PUT_WITH_CHECK ->
+          model.commit(
+              List.of(
+                  Change.check(main, Spaces.ITEMS, entry("missing").key(), Expectation.absent()),
+                  Change.put(
+                      main,
+                      Spaces.ITEMS,
+                      entry("new").key(),
+                      Expectation.absent(),
+                      entry("new").value())));
+      case DELETE_BATCH -> deleteAll(List.of(entry("owner"), entry("new")));
       case PUT_INDEX_ENTRY -> model.commit(List.of(put(main, Spaces.FIRST_INDEX, entry("PUT"))));
       case PUT_TOKEN -> model.commit(List.of(put(main, Spaces.TOKENS, entry("token"))));
       case PUT_WATERMARK -> model.commit(List.of(put(main, Spaces.WATERMARKS, entry("job"))));
@@ -124,6 +149,7 @@ final class Script {
       case LOCKED_COMMIT -> commitLocked(entry("PUT").key());
       case LOAD -> model.load(main, Spaces.ITEMS, entries("loaded", 3));
       case LOAD_LOG -> model.load(main, Spaces.STREAM, entries("loaded", 1));
+      case LOAD_TOKENS -> model.load(main, Spaces.TOKENS, entries("loaded", 1));
       case LOAD_ITEMS -> model.loadItems(main, Spaces.FIRST_INDEX, entries("indexed", 3));
       case ALTER -> model.alter(main, Bytes.utf8("altered"), Set.of(Spaces.FIRST_INDEX));
       case ADD_INDEX ->
@@ -131,11 +157,14 @@ final class Script {
       case DROP_INDEX -> model.alter(main, Bytes.utf8("dropped"), Set.of(SECOND_INDEX));
       case DELETE_TABLE -> model.delete(DOOMED);
       case REUSE_TABLE_ID -> model.create(DOOMED, "Doomed", 1000);
-      case LARGE_BATCH ->
-          model.commit(
-              entries("batch", Math.min(1200, storage().limits().maxBatchEntries())).stream()
-                  .map(entry -> put(main, Spaces.ITEMS, entry))
+      case HEAVY_BATCH ->
+          putAll(
+              IntStream.range(0, 40)
+                  .mapToObj(i -> entry("heavy" + i, "", Bytes.utf8("x".repeat(300_000))))
                   .toList());
+      case LARGE_BATCH -> putAll(entries("batch", 6000));
+      case LARGE_DELETE_BATCH -> deleteAll(List.copyOf(model.space(main, Spaces.ITEMS).values()));
+      case LARGE_LOAD_ITEMS -> model.loadItems(main, SECOND_INDEX, entries("items", 1500));
       case LARGE_LOAD -> model.load(main, Spaces.ITEMS, entries("bulk", 3000));
       default ->
           Optional.ofNullable(instance.get().coordination())
@@ -171,6 +200,27 @@ final class Script {
               .publications()
               .delete(store.publications().find("tck", deadline).orElseThrow().id(), deadline);
     }
+  }
+
+  private void putAll(List<Entry> items) {
+    commitWithinLimits(items.stream().map(item -> put(main, Spaces.ITEMS, item)).toList());
+  }
+
+  private void deleteAll(List<Entry> items) {
+    commitWithinLimits(
+        items.stream()
+            .map(item -> Change.delete(main, Spaces.ITEMS, item.key(), Expectation.any()))
+            .toList());
+  }
+
+  /** Commits as many of the changes as one batch may hold. */
+  private void commitWithinLimits(List<Change> changes) {
+    Limits limits = storage().limits();
+    int count = Math.min(changes.size(), limits.maxBatchEntries());
+    while (model.batch(changes.subList(0, count)).bytes() > limits.maxBatchBytes()) {
+      count = count * 9 / 10;
+    }
+    model.commit(changes.subList(0, count));
   }
 
   private Stream<Change> changeEverySpace(TableId table) {

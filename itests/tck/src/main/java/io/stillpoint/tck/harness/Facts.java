@@ -44,13 +44,19 @@ public final class Facts {
 
   /** Reads a space page by page. */
   public static List<Entry> scan(StorageEngine storage, TableRevision table, int space) {
+    return scan(storage, table, space, 1000);
+  }
+
+  /** Reads a space in pages of the given number of entries. */
+  public static List<Entry> scan(
+      StorageEngine storage, TableRevision table, int space, int pageSize) {
     List<Entry> entries = new ArrayList<>();
     Page page;
     do {
       EntryKey from = entries.isEmpty() ? null : entries.get(entries.size() - 1).key().next();
       KeyRange range = new KeyRange.OfSpace(from, null);
       RangeRequest request =
-          new RangeRequest(table, space, range, 1000, 1 << 20, Fetch.VALUES, true);
+          new RangeRequest(table, space, range, pageSize, 1 << 20, Fetch.VALUES, true);
       page = Stages.await(storage.range(request, Model.deadline()));
       entries.addAll(page.entries());
     } while (page.more() && !page.entries().isEmpty());

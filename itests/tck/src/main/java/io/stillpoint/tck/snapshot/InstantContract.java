@@ -23,7 +23,9 @@ import io.stillpoint.tck.harness.SnapshotBehavior;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +131,39 @@ public abstract class InstantContract extends SnapshotContractTest {
     }
   }
 
+  /** The items span several pages, and are overwritten again after the first. */
+  @Test
+  void isolatesEveryCursor() {
+    Model model = new Model(this::storage);
+    TableId id = model.create(TableId.random(), "Spaces", 1).id();
+    List<Integer> others = List.of(Spaces.TOKENS, Spaces.WATERMARKS, Spaces.STREAM);
+    Runnable overwrite =
+        () -> {
+          model.load(id, Spaces.ITEMS, entries(0, 2500));
+          others.forEach(space -> model.load(id, space, entries(0, 2)));
+        };
+    overwrite.run();
+    Map<Integer, List<Entry>> before = new HashMap<>();
+    Spaces.FIXED.forEach(space -> before.put(space, List.copyOf(model.space(id, space).values())));
+    try (TableSnapshot snapshot = openRaw("Spaces")) {
+      overwrite.run();
+      others.forEach(
+          space ->
+              requireAll(before.get(space), Drain.all(snapshot.entries(space), "space " + space)));
+      EntryCursor items = snapshot.itemsInAnyOrder();
+      List<Entry> read = new ArrayList<>(List.of(items.next()));
+      overwrite.run();
+      read.addAll(Drain.all(items, "items"));
+      requireAll(before.get(Spaces.ITEMS), read);
+    }
+  }
+
+  private static List<Entry> entries(int from, int to) {
+    return IntStream.range(from, to)
+        .mapToObj(i -> new Entry(key("p" + i % 100, "" + i), WriteId.fresh(), text("x")))
+        .toList();
+  }
+
   /** The sizes are at and beyond common limits of pages, buffers and counters. */
   @Test
   @Tag("CONF-6")
@@ -140,11 +175,7 @@ public abstract class InstantContract extends SnapshotContractTest {
         List.of(0, 1, 100, 101, 128, 256, 257, 500, 512, 1000, 1001, 1024, 1025, 10_000, 66_000)) {
       while (stored.size() < size) {
         model.load(
-            table.id(),
-            Spaces.ITEMS,
-            IntStream.range(stored.size(), Math.min(size, stored.size() + 5000))
-                .mapToObj(i -> new Entry(key("p" + i % 100, "" + i), WriteId.fresh(), text("x")))
-                .toList());
+            table.id(), Spaces.ITEMS, entries(stored.size(), Math.min(size, stored.size() + 5000)));
       }
       for (boolean anyOrder : List.of(false, true)) {
         try (TableSnapshot snapshot = openRaw("Growing")) {
@@ -159,7 +190,7 @@ public abstract class InstantContract extends SnapshotContractTest {
   private static void requireAll(Collection<Entry> stored, List<Entry> read) {
     require(
         "CONF-6/complete",
-        "a snapshot or scan returns each of " + stored.size() + " entries once",
+        "a snapshot or scan returns each of " + stored.size() + " entries once, as of its start",
         read.stream().sorted(Comparator.comparing(Entry::key)).toList().equals(List.copyOf(stored)),
         () -> read.size() + " entries, or wrong ones");
   }

@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.Commits;
@@ -28,6 +29,7 @@ import io.stillpoint.tck.harness.Weakening;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -61,26 +63,76 @@ public abstract class AtomicityContract extends ContractTest {
     observe(500, "DDB-11/torn-read", reader -> read(keys));
   }
 
+  /** Small reads and batches, and those that only delete, often have a code path of their own. */
+  @ParameterizedTest
+  @ValueSource(ints = {Spaces.ITEMS, Spaces.STREAM, Spaces.FIRST_INDEX})
+  void readsPairAtOneInstant(int space) throws Exception {
+    if (Spaces.isDerived(space)
+        && backendUnderTest().weakenings().contains(Weakening.UNLOCKED_DERIVED_ENTRIES)) {
+      return;
+    }
+    Model model = new Model(this::storage);
+    StoredTable table = model.create(TableId.random(), "Pair", 1);
+    List<ReadKey> pair =
+        List.of(
+            new ReadKey(table.id(), Spaces.ITEMS, key("p", "")),
+            new ReadKey(table.id(), space, key(space == Spaces.ITEMS ? "q" : "p", "")));
+    IntConsumer check =
+        reader -> {
+          List<Entry> read =
+              Stages.await(storage().read(List.of(table.at()), pair, true, Model.deadline()));
+          require(
+              "DDB-11/torn-read",
+              "two entries that are put and deleted together are read together",
+              (read.get(0) == null) == (read.get(1) == null),
+              () -> read);
+        };
+    try (Observers readers = new Observers(READERS, check)) {
+      repeat(
+          300,
+          round -> {
+            if (!readers.hasFailed()) {
+              model.commit(
+                  pair.stream()
+                      .map(
+                          at ->
+                              round % 2 == 0
+                                  ? Change.put(
+                                      at.table(),
+                                      at.space(),
+                                      at.key(),
+                                      Expectation.any(),
+                                      text("x"))
+                                  : Change.delete(
+                                      at.table(), at.space(), at.key(), Expectation.any()))
+                      .toList());
+            }
+          });
+    }
+  }
+
   /** The keys are spread over a batch that is larger than common chunk sizes. */
   @Test
   void readsLargeBatchAtOneInstant() throws Exception {
-    addKeys(createTable("Large"), largeBatch(), List.of(Spaces.ITEMS));
+    addKeys(createTable("Large"), largeBatch(6000), List.of(Spaces.ITEMS));
     List<ReadKey> spread =
         IntStream.range(0, 99)
             .mapToObj(i -> keys.get(i * (keys.size() - 1) / 98))
             .distinct()
             .toList();
-    observe(backendUnderTest().repetitions(100), "DDB-11/torn-read", reader -> read(spread));
+    observe(backendUnderTest().repetitions(30), "DDB-11/torn-read", reader -> read(spread));
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void readsPageAtOneInstant(boolean large) throws Exception {
+  @ValueSource(strings = {"small", "large", "index"})
+  void readsPageAtOneInstant(String kind) throws Exception {
     requireObservable(
         !backendUnderTest().weakenings().contains(Weakening.READ_COMMITTED_RANGES),
         "pages of one instant, which the backend does not promise");
     StoredTable table = createTable("Paged");
-    addKeys(table, large ? largeBatch() : 40, List.of(Spaces.ITEMS));
+    boolean large = kind.equals("large");
+    int space = kind.equals("index") ? Spaces.FIRST_INDEX : Spaces.ITEMS;
+    addKeys(table, large ? largeBatch(1200) : 40, List.of(space));
     observe(
         large ? 100 : 500,
         "DDB-3/torn-page",
@@ -91,14 +143,21 @@ public abstract class AtomicityContract extends ContractTest {
                   : new KeyRange.OfPartition(text("p"), SortRange.ALL, reader == 1);
           RangeRequest request =
               new RangeRequest(
-                  table.at(), Spaces.ITEMS, range, 10_000, 1 << 20, Fetch.VALUES, true);
+                  table.at(),
+                  space,
+                  range,
+                  10_000,
+                  1 << 20,
+                  reader == 2 ? Fetch.KEYS : Fetch.VALUES,
+                  true);
           Page page = Stages.await(storage().range(request, Model.deadline()));
           return page.more() ? List.of() : page.entries();
         });
   }
 
-  private int largeBatch() {
-    return Math.min(storage().limits().maxBatchEntries() - 1, backendUnderTest().repetitions(1200));
+  private int largeBatch(int usual) {
+    return Math.min(
+        storage().limits().maxBatchEntries() - 1, backendUnderTest().repetitions(usual));
   }
 
   private void addKeys(StoredTable table, int count, List<Integer> spaces) {
@@ -142,7 +201,7 @@ public abstract class AtomicityContract extends ContractTest {
     changes.add(
         new Change(
             tables.get(0).id(),
-            Spaces.ITEMS,
+            keys.get(0).space(),
             ALTERNATING,
             Expectation.any(),
             kind,
@@ -170,7 +229,8 @@ public abstract class AtomicityContract extends ContractTest {
     require(
         id,
         "a batch's puts and deletes appear together",
-        entries.stream().allMatch(entry -> entry.value().utf8().equals("" + present)),
+        entries.stream()
+            .allMatch(entry -> List.of("", "" + present).contains(entry.value().utf8())),
         () -> "an entry that the batch " + (present ? "deleted is present" : "put is absent"));
   }
 }

@@ -15,9 +15,13 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyLock;
+import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.LoadedItem;
+import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableRevision;
@@ -31,10 +35,12 @@ import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;
 import io.stillpoint.tck.harness.Race;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +63,8 @@ public abstract class FenceContract extends ContractTest {
   enum Write {
     COMMIT,
     COMMIT_TO_TWO_TABLES,
+    COMMIT_WITH_CHECK,
+    DELETE,
     LOAD,
     LOAD_ITEMS,
     LOCKED_COMMIT
@@ -83,14 +91,35 @@ public abstract class FenceContract extends ContractTest {
     requireObservable(
         write != Write.LOCKED_COMMIT || backendUnderTest().locksKeys(),
         "key locks, which the backend does not support");
+    raceAlter(write, 300, round -> alter());
+  }
+
+  /** An alter that creates or drops a space often takes other locks. */
+  @Test
+  @Tag(Contracts.FULL)
+  void appliesNoStaleCommitAfterIndexChange() throws Exception {
+    raceAlter(
+        Write.COMMIT,
+        200,
+        round -> {
+          Set<Integer> spaces = new HashSet<>(Spaces.FIXED);
+          if (round % 2 == 1) {
+            spaces.add(Spaces.FIRST_INDEX + round);
+          }
+          table =
+              storage().alter(table.id(), table.revision(), text("next"), spaces, Model.deadline());
+        });
+  }
+
+  private void raceAlter(Write write, int rounds, Round alter) throws Exception {
     repeat(
-        300,
+        rounds,
         round -> {
           List<Entry> seen =
               duringWrites(
                   write,
                   () -> {
-                    alter();
+                    alter.run(round);
                     return readWriters();
                   });
           requireEqual(
@@ -145,9 +174,31 @@ public abstract class FenceContract extends ContractTest {
     TableRevision planned = table.at();
     try {
       Entry marker =
-          reader % 2 == 0
-              ? read(planned, Spaces.ITEMS, MARKER)
-              : Facts.scan(storage(), planned, Spaces.ITEMS).get(0);
+          switch (reader % 4) {
+            case 0 -> read(planned, Spaces.ITEMS, MARKER);
+            case 1 -> Facts.scan(storage(), planned, Spaces.ITEMS).get(0);
+            case 2 ->
+                Stages.await(
+                        storage()
+                            .readEach(
+                                List.of(planned),
+                                List.of(new ReadKey(planned.table(), Spaces.ITEMS, MARKER)),
+                                true,
+                                Model.deadline()))
+                    .get(0);
+            default -> {
+              KeyRange range =
+                  new KeyRange.OfPartition(MARKER.partition(), SortRange.ALL, reader > 4);
+              yield Stages.await(
+                      storage()
+                          .range(
+                              new RangeRequest(
+                                  planned, Spaces.ITEMS, range, 1, 1000, Fetch.VALUES, true),
+                              Model.deadline()))
+                  .entries()
+                  .get(0);
+            }
+          };
       require(
           "DDB-5/late-read",
           "a read at revision " + planned.revision() + " sees no write of a later one",
@@ -239,7 +290,8 @@ public abstract class FenceContract extends ContractTest {
   /** Returns false if the write was rejected. Larger writes widen a gap between check and write. */
   private boolean write(Write write, TableRevision planned, int writer) {
     List<Entry> entries =
-        IntStream.range(0, writer % 4 == 0 ? 20 : 1)
+        IntStream.range(
+                0, writer == WRITERS ? backendUnderTest().repetitions(150) : writer == 4 ? 20 : 1)
             .mapToObj(i -> new Entry(key("w" + writer, "" + i), WriteId.fresh(), text("x")))
             .toList();
     try {
@@ -262,9 +314,11 @@ public abstract class FenceContract extends ContractTest {
                 instanceof CommitOutcome.Applied;
           }
         }
-        case COMMIT, COMMIT_TO_TWO_TABLES -> {
+        default -> {
           List<TableRevision> tables =
-              write == Write.COMMIT ? List.of(planned) : List.of(other.at(), planned);
+              write != Write.COMMIT_TO_TWO_TABLES
+                  ? List.of(planned)
+                  : writer % 2 == 0 ? List.of(other.at(), planned) : List.of(planned, other.at());
           List<Change> puts = new ArrayList<>();
           tables.forEach(
               each ->
@@ -277,15 +331,35 @@ public abstract class FenceContract extends ContractTest {
                                   entry.key(),
                                   Expectation.any(),
                                   entry.value()))));
-          return Commits.commit(
-                  storage(), new Batch(WriteId.fresh(), tables, puts), Model.deadline())
-              instanceof CommitOutcome.Applied;
+          if (write == Write.COMMIT_WITH_CHECK) {
+            puts.add(
+                Change.check(
+                    planned.table(),
+                    Spaces.ITEMS,
+                    key("w" + writer, "absent"),
+                    Expectation.absent()));
+          }
+          return isApplied(tables, puts)
+              && (write != Write.DELETE
+                  || isApplied(
+                      tables,
+                      puts.stream()
+                          .map(
+                              put ->
+                                  Change.delete(
+                                      put.table(), put.space(), put.key(), Expectation.any()))
+                          .toList()));
         }
       }
       return true;
     } catch (StaleRevisionException | TransientException | OutcomeUnknownException e) {
       return false;
     }
+  }
+
+  private boolean isApplied(List<TableRevision> tables, List<Change> changes) {
+    return Commits.commit(storage(), new Batch(WriteId.fresh(), tables, changes), Model.deadline())
+        instanceof CommitOutcome.Applied;
   }
 
   private void alter() {

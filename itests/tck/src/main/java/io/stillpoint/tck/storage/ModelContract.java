@@ -105,12 +105,10 @@ public abstract class ModelContract extends ContractTest {
   void declaresWhatIsTested() {
     Map<String, ?> properties = backendUnderTest().properties();
     if (ScanOrder.KEY.name().equals(properties.get(BackendProperties.SCAN_ORDER))) {
-      List<Bytes> scanned =
-          PARTITIONS.stream().sorted(backendUnderTest().partitionOrder()).toList();
       require(
           "VEND-4/declared",
           "scan order KEY is the order of the keys",
-          scanned.equals(PARTITIONS.stream().sorted().toList()),
+          scansInKeyOrder(),
           () -> "another partitionOrder()");
     }
     if (properties.get(BackendProperties.PERMITS) instanceof Integer permits) {
@@ -120,6 +118,13 @@ public abstract class ModelContract extends ContractTest {
           permits,
           storage().limits().permits());
     }
+  }
+
+  private boolean scansInKeyOrder() {
+    return PARTITIONS.stream()
+        .sorted(backendUnderTest().partitionOrder())
+        .toList()
+        .equals(PARTITIONS.stream().sorted().toList());
   }
 
   private void step() throws IOException {
@@ -207,6 +212,10 @@ public abstract class ModelContract extends ContractTest {
 
   private void range(StoredTable table) {
     ReadKey at = address(table);
+    if (!hasHeaders(at.space()) && !scansInKeyOrder()) {
+      scanInAnyOrder(table, at.space());
+      return;
+    }
     KeyRange range;
     // The engine reads only items and indexes by partition.
     if (hasHeaders(at.space()) && random.nextBoolean()) {
@@ -244,6 +253,17 @@ public abstract class ModelContract extends ContractTest {
                     isShort ? expected.entries().subList(0, Math.max(1, size)) : expected.entries())
             && (actual.more() || !(isShort || expected.more())),
         () -> actual + ", not " + expected + ", for " + request);
+  }
+
+  /** A backend in token order may spread the other spaces differently from the items. */
+  private void scanInAnyOrder(StoredTable table, int space) {
+    requireEqual(
+        "DDB-3/model-range",
+        "the pages of a scan return each entry once",
+        List.copyOf(model.space(table.id(), space).values()),
+        Facts.scan(storage(), table.at(), space, pick(List.of(2, 5, 20))).stream()
+            .sorted(Comparator.comparing(Entry::key))
+            .toList());
   }
 
   private List<Entry> inRange(Collection<Entry> space, KeyRange range) {
