@@ -128,8 +128,7 @@ record ScanBenchmark(Report report, Scratch folder, String backend) {
       Contender count = scan(server.client(), "COUNT", 1);
       Contender plain = scan(server.client(), "ALL_ATTRIBUTES", 1);
       Contender parallel = scan(server.client(), "ALL_ATTRIBUTES", SEGMENTS);
-      count.warmUp().call();
-      plain.warmUp().call();
+      plain.measure().call();
       report.line(
           "first %s, with any index build: %s", parallel.name(), parallel.measure().call().text());
       report.line(
@@ -139,6 +138,7 @@ record ScanBenchmark(Report report, Scratch folder, String backend) {
       if (snapshotRate.isPresent()) {
         double baseline = snapshotRate.getAsDouble();
         report.line("snapshot in key order: %,.0f/s", baseline);
+        count.warmUp().call();
         for (Contender scan : List.of(count, plain)) {
           report.evaluate(
               Goal.atLeast(scan.name() + " on " + backend, "snapshot", 0.6),

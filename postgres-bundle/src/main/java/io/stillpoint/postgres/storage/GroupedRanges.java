@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Groups concurrent {@linkplain ShortRange short ranges} of a space into one statement, and passes
- * all other ranges to {@link RangeReader}. Thread-safe.
+ * all other ranges to {@link UniformRange} or {@link RangeReader}. Thread-safe.
  */
 final class GroupedRanges {
   private static final int MAX_IN_FLIGHT = 2;
@@ -47,6 +47,10 @@ final class GroupedRanges {
   /** Shapes whose latest page was not short. A wrong prediction costs only time. */
   private final AtomicReferenceArray<Shape> longShapes = new AtomicReferenceArray<>(HISTORY_SLOTS);
 
+  /** Spaces whose latest scanned page was uniform. */
+  private final AtomicReferenceArray<GroupKey> uniformSpaces =
+      new AtomicReferenceArray<>(HISTORY_SLOTS);
+
   /** Creates the reader, with the parameters of {@link GroupedReads}. */
   GroupedRanges(Supplier<Database> database, Executor executor, BlockingCalls calls) {
     this.database = database;
@@ -56,6 +60,10 @@ final class GroupedRanges {
 
   /** Starts reading a page without blocking. */
   CompletionStage<Page> read(RangeRequest request, Deadline deadline) {
+    UniformRange scan = new UniformRange(request);
+    if (scan.isSupported()) {
+      return calls.submit(deadline, () -> readScan(scan, deadline));
+    }
     ShortRange range = new ShortRange(request);
     Shape shape = Shape.of(request);
     if (!range.isSupported() || shape.equals(longShapes.get(shape.slot()))) {
@@ -65,6 +73,21 @@ final class GroupedRanges {
         new PendingRead<>(shape.group(), range, ESTIMATED_PAGE_BYTES, deadline);
     batcher.submit(read);
     return read.result();
+  }
+
+  private Page readScan(UniformRange scan, Deadline deadline) {
+    GroupKey space = Shape.of(scan.request()).group();
+    int slot = Math.floorMod(space.hashCode(), HISTORY_SLOTS);
+    EntryReader reader = new EntryReader(database.get());
+    Page page =
+        space.equals(uniformSpaces.get(slot))
+            ? reader.readFenced(List.of(space.table()), scan::read, deadline)
+            : null;
+    if (page == null) {
+      page = new RangeReader(reader).page(scan.request(), deadline);
+    }
+    uniformSpaces.set(slot, scan.fits(page) ? space : null);
+    return page;
   }
 
   private Page readAlone(ShortRange range, Deadline deadline) {

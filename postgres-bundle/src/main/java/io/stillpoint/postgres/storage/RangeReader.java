@@ -120,12 +120,6 @@ final class RangeReader {
    * join to the single fence row preserve the scan order.
    */
   private static String sql(String source, KeyBounds bounds, Fetch fetch) {
-    String value =
-        switch (fetch) {
-          case KEYS -> "NULL::bytea";
-          case HEADERS -> "substr(v, 1, " + EntryHeader.LENGTH + ")";
-          case VALUES -> "v";
-        };
     String size =
         switch (fetch) {
           case KEYS -> "";
@@ -139,7 +133,7 @@ final class RangeReader {
         + ", ? = ANY (f.spaces), s.p, s.t, s.w, s.v FROM fence f LEFT JOIN LATERAL ("
         + "SELECT p, t, w, v FROM (SELECT p, t, w, v, sum(n) OVER (x ROWS UNBOUNDED PRECEDING) - n AS before FROM ("
         + "SELECT p, t, w, "
-        + value
+        + value(fetch)
         + " AS v, "
         + key
         + size
@@ -150,6 +144,15 @@ final class RangeReader {
         + " LIMIT ?) a WINDOW x AS (ORDER BY "
         + bounds.order()
         + ")) b WHERE before < ?) s ON true WHERE f.table_id = ?";
+  }
+
+  /** Returns the SQL expression for the part of a value that is fetched. */
+  static String value(Fetch fetch) {
+    return switch (fetch) {
+      case KEYS -> "''::bytea";
+      case HEADERS -> "substr(v, 1, " + EntryHeader.LENGTH + ")";
+      case VALUES -> "v";
+    };
   }
 
   private static Scan read(Relation relation, RangeRequest request, ResultSet result, long rowLimit)
@@ -174,10 +177,7 @@ final class RangeReader {
       }
       seen++;
       EntryKey key = relation.entryKey(p, result.getBytes(5));
-      byte[] value = result.getBytes(7);
-      Entry entry =
-          new Entry(
-              key, WriteId.of(result.getBytes(6)), value == null ? Bytes.EMPTY : Bytes.wrap(value));
+      Entry entry = new Entry(key, WriteId.of(result.getBytes(6)), Bytes.wrap(result.getBytes(7)));
       entries.add(entry);
       bytes += size(entry);
     }

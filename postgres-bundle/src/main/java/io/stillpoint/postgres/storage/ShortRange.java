@@ -27,6 +27,11 @@ final class ShortRange {
   /** Keeps a page below 1 MiB without a running total. */
   static final int MAX_VALUE_BYTES = 8000;
 
+  /** A condition whose parameters are the table's ID, its revision and the space. */
+  static final String FENCE_ADMITS =
+      "EXISTS (SELECT FROM fence f WHERE f.table_id = ?"
+          + " AND f.revision = ? AND f.state = 'LIVE' AND ? = ANY (f.spaces))";
+
   private final RangeRequest request;
   private final Relation relation;
   private final KeyBounds bounds;
@@ -96,9 +101,7 @@ final class ShortRange {
         .append(ranges.get(0).relation.name())
         .append(" WHERE p >= k.low AND p < k.high ORDER BY ")
         .append(first.range().backwards() ? "p DESC, d DESC" : "p, d")
-        .append(
-            " LIMIT k.n) e ON true WHERE EXISTS (SELECT FROM fence f WHERE f.table_id = ?"
-                + " AND f.revision = ? AND f.state = 'LIVE' AND ? = ANY (f.spaces))")
+        .append(" LIMIT k.n) e ON true WHERE " + FENCE_ADMITS)
         .bind(IntStream.range(0, ranges.size()).toArray())
         .bindColumn(ranges, range -> range.bounds.fromPrefix())
         .bindColumn(ranges, range -> range.bounds.toPrefix())

@@ -1,8 +1,10 @@
 package io.stillpoint.postgres.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
@@ -13,6 +15,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.support.concurrent.Stages;
@@ -25,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests reads that share a statement, including those that turn out to be too large for it. */
 @Tag("DDB-3")
@@ -97,5 +102,42 @@ class GroupedReadsTest {
       startReads(LARGE_ENTRY - 2, LARGE_ENTRY + 2, 2);
     }
     checks.forEach(Runnable::run);
+  }
+
+  /** Uniform pages come between those with a large value or with keys that share a long prefix. */
+  @ParameterizedTest
+  @EnumSource
+  void scansPagesThatStopBeingUniform(Fetch fetch) {
+    List<Entry> all = new ArrayList<>();
+    for (int i = 0; i < 1_500; i++) {
+      String key = i / 10 == 95 ? "1950" + "x".repeat(1_100) + i : Integer.toString(1_000 + i);
+      Bytes value = Bytes.wrap(new byte[i == 450 ? 30_000 : i % 200]);
+      all.add(new Entry(TestTable.key(key), WriteId.fresh(), value));
+    }
+    fixture.storage().load(fixture.table.at(), Spaces.ITEMS, all, TestTable.defaultDeadline());
+    for (int from = 0; from < all.size(); from += 100) {
+      RangeRequest request = scan(fixture.table.at(), all.get(from).key(), fetch);
+      assertEquals(Page.of(all.subList(from, all.size()), request), read(request));
+    }
+    RangeRequest first = scan(fixture.table.at(), EntryKey.LEAST, fetch);
+    assertEquals(Page.of(all, first), read(first));
+    fixture
+        .storage()
+        .alter(
+            table,
+            fixture.table.revision(),
+            Bytes.utf8("v2"),
+            fixture.table.spaces(),
+            TestTable.defaultDeadline());
+    assertThrows(StaleRevisionException.class, () -> read(first));
+  }
+
+  private static RangeRequest scan(TableRevision table, EntryKey from, Fetch fetch) {
+    return new RangeRequest(
+        table, Spaces.ITEMS, new KeyRange.OfSpace(from, null), 120, 15_000, fetch, true);
+  }
+
+  private Page read(RangeRequest request) {
+    return Stages.await(fixture.storage().range(request, TestTable.defaultDeadline()));
   }
 }
