@@ -191,7 +191,9 @@ public final class DatabaseMonitor {
           + " was denied ("
           + MongoErrors.describe(failure)
           + "). Check user, password and authDatabase; the user needs the readWrite role"
-          + (hasRouter() ? ", and the roles enableSharding and clusterMonitor on admin." : ".");
+          + (hasRouter()
+              ? ", and the roles enableSharding and clusterMonitor on admin."
+              : ". If uri names a shard, name the cluster's mongos routers instead.");
     }
     if (!isOutage(failure)) {
       return failure.getMessage();
@@ -214,7 +216,7 @@ public final class DatabaseMonitor {
         + address.location()
         + " ("
         + (members.isEmpty() ? "no host is a member of the replica set" : members)
-        + "). Check the hosts and replicaSet in uri, the TLS settings and rs.status().";
+        + "). Check the hosts and replicaSet in uri, the TLS settings and rs.status(). For mongos routers, omit replicaSet.";
   }
 
   private boolean hasRouter() {
