@@ -19,9 +19,9 @@ import java.util.Optional;
  * @param application the application name or process type; empty if not visible to this role
  * @param mode the lock mode, as in {@code pg_locks}
  * @param since the start of the session's transaction; null if not visible to this role
- * @param yields whether the session is an autovacuum worker that PostgreSQL cancels for a waiter
- *     (see {@link #yieldMillis}). Most roles cannot see the process type, in which case the lock
- *     mode decides.
+ * @param yields whether {@link #cancelIndexBuilds} ends the session's work, or it is an autovacuum
+ *     worker that PostgreSQL cancels for a waiter (see {@link #yieldMillis}). Most roles cannot see
+ *     the process type, in which case the lock mode decides.
  */
 record BlockingSession(
     String relation, int pid, String application, String mode, Instant since, boolean yields) {
@@ -35,9 +35,15 @@ record BlockingSession(
           + " AND c.relnamespace = to_regnamespace(current_schema())"
           + " AND c.relname = ANY (?::text[])";
 
-  /** Recognizes autovacuum workers, except anti-wraparound vacuums, which are never canceled. */
+  private static final String BUILDS_SEGMENT_INDEX =
+      "a.usename = current_user AND a.query ~ '^(CREATE|DROP) INDEX CONCURRENTLY .*"
+          + Relation.SEGMENT_INDEX_SUFFIX
+          + "'";
+
+  /** Includes autovacuum workers, except anti-wraparound vacuums, which are never canceled. */
   private static final String YIELDS =
-      "l.mode = 'ShareUpdateExclusiveLock'"
+      BUILDS_SEGMENT_INDEX
+          + " OR l.mode = 'ShareUpdateExclusiveLock'"
           + " AND coalesce(a.backend_type, 'autovacuum worker') = 'autovacuum worker'"
           + " AND coalesce(a.query, '') NOT LIKE '%(to prevent wraparound)'";
 
@@ -85,11 +91,7 @@ record BlockingSession(
   static void cancelIndexBuilds(Session session, List<String> relations) throws SQLException {
     try (PreparedStatement select =
         session.prepare(
-            "SELECT pg_cancel_backend(l.pid)"
-                + LOCKS
-                + " AND a.usename = current_user AND a.query ~ '^(CREATE|DROP) INDEX CONCURRENTLY .*"
-                + Relation.SEGMENT_INDEX_SUFFIX
-                + "'")) {
+            "SELECT pg_cancel_backend(l.pid)" + LOCKS + " AND " + BUILDS_SEGMENT_INDEX)) {
       select.setArray(1, session.array("text", relations.toArray()));
       select.execute();
     }

@@ -42,6 +42,8 @@ record SegmentIndex(Relation relation) {
   private void build(Session session) throws SQLException {
     String lock = "SELECT pg_try_advisory_lock(" + LOCK_CLASS + ", to_regclass(?)::oid::integer)";
     if (isTrue(session, lock, relation.name()) && !isComplete(session)) {
+      // A limit that suits the role's requests would fail every build of a large table.
+      session.execute("SET statement_timeout = 0; SET lock_timeout = 0");
       // An interrupted build leaves an invalid index.
       session.execute("DROP INDEX CONCURRENTLY IF EXISTS " + name());
       session.execute(

@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Wait;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -40,6 +41,7 @@ class SegmentIndexTest {
   private final List<Entry> entries =
       IntStream.range(100, 400).mapToObj(i -> entry(TestTable.key("k" + i))).toList();
   private StoredTable table = fixture.table;
+  private int space = Spaces.ITEMS;
 
   private static Entry entry(EntryKey key) {
     ByteBuffer value = ByteBuffer.allocate(EntryHeader.LENGTH);
@@ -61,7 +63,7 @@ class SegmentIndexTest {
     RangeRequest request =
         new RangeRequest(
             table.at(),
-            Spaces.ITEMS,
+            space,
             new KeyRange.OfSpace(null, segment),
             1000,
             1 << 20,
@@ -73,13 +75,16 @@ class SegmentIndexTest {
   }
 
   private boolean isIndexed() throws SQLException {
+    return hasRow(
+        "SELECT FROM pg_index WHERE indisvalid AND indexrelid = to_regclass('"
+            + Relation.items(table.id())
+            + "_segments')");
+  }
+
+  private boolean hasRow(String query) throws SQLException {
     try (Connection other = fixture.begin();
         Statement statement = other.createStatement();
-        ResultSet rows =
-            statement.executeQuery(
-                "SELECT FROM pg_index WHERE indisvalid AND indexrelid = to_regclass('"
-                    + Relation.items(table.id())
-                    + "_segments')")) {
+        ResultSet rows = statement.executeQuery(query)) {
       return rows.next();
     }
   }
@@ -124,5 +129,37 @@ class SegmentIndexTest {
       assertScans(SEGMENT, defaultDeadline());
       assertTrue(fixture.storage().delete(table.at(), defaultDeadline()).isEmpty());
     }
+  }
+
+  @Test
+  void dropsDeletedIndexWhileItsBuildWaitsForOldSnapshot() throws SQLException {
+    space = Spaces.FIRST_INDEX;
+    fixture.storage().load(table.at(), space, entries, defaultDeadline());
+    try (Connection old = fixture.begin();
+        Statement statement = old.createStatement()) {
+      statement.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+      assertScans(SEGMENT, Deadline.after(Duration.ofSeconds(3)));
+      fixture.awaitWaiting("virtualxid", 1, new CompletableFuture<>(), "the build waits");
+      fixture
+          .storage()
+          .alter(table.id(), table.revision(), Bytes.EMPTY, Spaces.FIXED, defaultDeadline());
+      Deadline deadline = defaultDeadline();
+      while (hasRow("SELECT FROM reclaim")) {
+        assertFalse(deadline.hasPassed(), "[DDB-3/build-yields] the build blocks the drop");
+        Wait.pause(Duration.ofMillis(20));
+      }
+    }
+  }
+
+  @Test
+  void ignoresTimeoutsOfTheDatabase() throws SQLException {
+    fixture.set("lock_timeout = 1");
+    try (Connection old = fixture.begin();
+        Statement statement = old.createStatement()) {
+      statement.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+      assertScans(SEGMENT, Deadline.after(Duration.ofSeconds(3)));
+      fixture.awaitWaiting("virtualxid", 1, new CompletableFuture<>(), "the build waits");
+    }
+    scanUntilIndexed();
   }
 }
