@@ -2,6 +2,7 @@ package io.stillpoint.support.concurrent;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -26,6 +27,9 @@ public final class BatchSizer {
    */
   private static final int SMALL_SIZE = 100;
 
+  /** Replaces {@link #TARGET} for batches that have a high fixed cost. */
+  private static final Duration LONG_TARGET = Duration.ofSeconds(1);
+
   private static final int INITIAL_SIZE = 25;
   private static final int FACTOR = 4;
 
@@ -34,6 +38,7 @@ public final class BatchSizer {
 
   private final int max;
   private final int smallSize;
+  private final Duration target;
   private final LongSupplier nanoTime;
   private int size;
   private int heldBatches;
@@ -44,10 +49,11 @@ public final class BatchSizer {
   }
 
   BatchSizer(int max, LongSupplier nanoTime) {
-    this(Math.min(max, INITIAL_SIZE), SMALL_SIZE, max, nanoTime);
+    this(Math.min(max, INITIAL_SIZE), SMALL_SIZE, max, TARGET, nanoTime);
   }
 
-  private BatchSizer(int size, int smallSize, int max, LongSupplier nanoTime) {
+  private BatchSizer(int size, int smallSize, int max, Duration target, LongSupplier nanoTime) {
+    this.target = target;
     this.size = size;
     this.smallSize = smallSize;
     this.max = max;
@@ -55,11 +61,11 @@ public final class BatchSizer {
   }
 
   /**
-   * Creates a sizer that starts at {@code max} and shrinks only after a failure, for work whose
-   * batches have a high fixed cost.
+   * Creates a sizer for work whose batches have a high fixed cost. It goes below {@code initial}
+   * only after a failure, and above it only while batches take less than a second.
    */
-  public static BatchSizer startingAt(int max) {
-    return new BatchSizer(max, max, max, System::nanoTime);
+  public static BatchSizer startingAt(int initial, int max) {
+    return new BatchSizer(initial, initial, max, LONG_TARGET, System::nanoTime);
   }
 
   /** Returns the number of entries for the next batch, which is at least 1. */
@@ -89,10 +95,19 @@ public final class BatchSizer {
    * @param entries the number of entries that the batch writes or asks for
    */
   public <T> T call(int entries, Supplier<T> batch) {
+    return call(entries, batch, () -> entries);
+  }
+
+  /**
+   * Like {@link #call(int, Supplier)}, for a batch that may find less work than it asks for.
+   *
+   * @param done after a success, supplies the number of entries that the batch has processed
+   */
+  public <T> T call(int entries, Supplier<T> batch, IntSupplier done) {
     long start = nanoTime.getAsLong();
     try {
       T result = batch.get();
-      onSuccess(entries, Math.max(1, nanoTime.getAsLong() - start));
+      onSuccess(done.getAsInt(), Math.max(1, nanoTime.getAsLong() - start));
       return result;
     } catch (StaleRevisionException e) {
       // A changed definition says nothing about the backend's speed.
@@ -105,7 +120,7 @@ public final class BatchSizer {
 
   private synchronized void onSuccess(int entries, long nanos) {
     long small = Math.min(smallSize, Math.max(entries, entries * SMALL_TARGET.toNanos() / nanos));
-    long fitting = Math.max(small, entries * TARGET.toNanos() / nanos);
+    long fitting = Math.max(small, entries * target.toNanos() / nanos);
     if (fitting < entries) {
       size = (int) Math.min(size, fitting);
     } else if (heldBatches == 0) {

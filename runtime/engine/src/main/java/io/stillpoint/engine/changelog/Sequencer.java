@@ -37,6 +37,9 @@ public final class Sequencer {
   private static final Duration RETRY_DELAY = Duration.ofMillis(2);
   private static final int MAX_TRIMMED_CHUNKS = 100;
 
+  /** Stream readers wait for a pass, so it takes more records only if the backend is quick. */
+  private static final int INITIAL_RECORDS = 500;
+
   private final InstantSource clock;
 
   private final LoadingCache<TableId, PassQueue> queues =
@@ -49,8 +52,8 @@ public final class Sequencer {
           .build(
               table ->
                   new Sizers(
-                      BatchSizer.startingAt(SequencerPass.MAX_RECORDS),
-                      BatchSizer.startingAt(MAX_TRIMMED_CHUNKS)));
+                      BatchSizer.startingAt(INITIAL_RECORDS, SequencerPass.MAX_RECORDS),
+                      BatchSizer.startingAt(MAX_TRIMMED_CHUNKS, MAX_TRIMMED_CHUNKS)));
 
   private record Sizers(BatchSizer records, BatchSizer trimmedChunks) {}
 
@@ -124,8 +127,8 @@ public final class Sequencer {
       long number = queue.started.incrementAndGet();
       BatchSizer records = sizers.get(log.table().id()).records();
       int limit = records.size();
-      long remaining =
-          records.call(limit, () -> new SequencerPass(log, clock.instant()).run(heartbeat, limit));
+      SequencerPass pass = new SequencerPass(log, clock.instant());
+      long remaining = records.call(limit, () -> pass.run(heartbeat, limit), pass::size);
       if (remaining == SequencerPass.DRAINED) {
         queue.lastDrained = number;
       }

@@ -37,6 +37,9 @@ final class SequencerPass {
   /** The bytes of records that a pass reads. It holds them in memory about three times. */
   private static final long MAX_BYTES = Math.min(8L << 20, Runtime.getRuntime().maxMemory() / 64);
 
+  /** A larger record counts as several toward the size of a pass. */
+  private static final long RECORD_BYTES = 2 << 10;
+
   /** Exceeds the changes for the head and for the chunks of MAX_BYTES, each with a dirty key. */
   private static final int CHANGES_FOR_CHUNKS = 200;
 
@@ -49,6 +52,7 @@ final class SequencerPass {
   private long chunkBytes;
   private long nextChunk;
   private long time;
+  private int size;
 
   SequencerPass(ChangeLog log, Instant start) {
     this.log = log;
@@ -78,7 +82,7 @@ final class SequencerPass {
       scan = log.outbox(log.unsequenced(head), false, firstBatchSize, Fetch.KEYS);
     }
     List<Entry> keys = scan.entries();
-    int consumed = keys.isEmpty() ? 0 : consume(readStablePrefix(keys));
+    int consumed = keys.isEmpty() ? 0 : consume(readStablePrefix(keys, maxRecords));
     long remaining =
         consumed == keys.size() && !scan.more()
             ? DRAINED
@@ -109,16 +113,24 @@ final class SequencerPass {
     return remaining;
   }
 
+  /** Returns the number of records that the pass has appended, weighted by their length. */
+  int size() {
+    return size;
+  }
+
   /**
    * Reads the outbox again, as far as it matches the first scan. A scan need not be atomic, so it
    * can see a write and miss an earlier one that the write depends on. The second scan cannot miss
    * that one too.
    */
-  private List<Entry> readStablePrefix(List<Entry> keys) {
+  private List<Entry> readStablePrefix(List<Entry> keys, int maxRecords) {
     List<Entry> entries = new ArrayList<>();
     int firstBatchSize = Math.min(keys.size(), OutboxKey.of(keys.get(0)).count());
     SortRange range = log.unsequenced(head);
-    long maxBytes = Math.min(MAX_BYTES, log.storage().limits().maxBatchBytes() / 4);
+    long maxBytes =
+        Math.min(
+            Math.max(MIN_RECORDS, maxRecords) * RECORD_BYTES,
+            Math.min(MAX_BYTES, log.storage().limits().maxBatchBytes() / 4));
     Page page;
     do {
       page = log.outbox(range, false, keys.size() - entries.size(), maxBytes, Fetch.VALUES);
@@ -179,6 +191,7 @@ final class SequencerPass {
               Expectation.writtenBy(change.batch())));
     }
     chunkBytes += change.length();
+    size += (int) Math.max(1, change.length() / RECORD_BYTES);
     if (chunkBytes >= Chunk.TARGET_BYTES || chunk.size() == Chunk.MAX_RECORDS) {
       endChunk();
     }

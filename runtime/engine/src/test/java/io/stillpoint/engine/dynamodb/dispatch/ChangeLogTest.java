@@ -303,14 +303,18 @@ class ChangeLogTest {
             batch.changes().size() > 4
                 ? new CommitOutcome.Unknown("timed out")
                 : Commits.commit(real, batch, deadline);
-    for (int attempt = 0; attempt < 6; attempt++) {
+    for (int attempt = 0; attempt < 4; attempt++) {
       assertThrows(TransientException.class, () -> sequencer.catchUp(log, deadline()));
     }
     assertEquals(22, events().size());
   }
 
   @Test
-  void givesDistinctPositionsToLargeBacklogOfSmallRecordsInOnePass() {
+  void startsLargeBacklogWithSmallPassAndGivesDistinctPositions() {
+    // Passes that find nothing are quick, but say nothing about large ones.
+    for (int i = 0; i < 3; i++) {
+      sequencer.heartbeat(log);
+    }
     putHundreds(1);
     Entry template = entries(Spaces.PENDING).get(0);
     ChangeRecord model = ChangeRecord.read(ByteBuffer.wrap(template.value().array()));
@@ -333,7 +337,7 @@ class ChangeLogTest {
     }
     load(Spaces.PENDING, backlog);
     sequencer.heartbeat(log);
-    assertEquals(List.of(), entries(Spaces.PENDING));
+    assertEquals(1, log.head().next() - log.head().first(), "[DDB-6/pass-size] one chunk");
     assertEquals(2_100, records().stream().map(LogRecord::position).distinct().count());
   }
 
