@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class SegmentIndexTest extends TableFixture {
   private static final KeyRange.Segment SEGMENT = new KeyRange.Segment(2, 5);
 
-  private static Entry entry(EntryKey key) {
+  static Entry entry(EntryKey key) {
     ByteBuffer value = ByteBuffer.allocate(EntryHeader.LENGTH);
     EntryHeader.of(1, key.partition()).write(value);
     return new Entry(key, WriteId.fresh(), Bytes.wrap(value.array()));
@@ -59,7 +59,7 @@ class SegmentIndexTest extends TableFixture {
     AtomicReference<BsonDocument> indexed = new AtomicReference<>();
     onReply =
         (command, reply) -> {
-          if (command.containsKey("hint")) {
+          if (command.isString("hint")) {
             indexed.set(command.clone());
           }
         };

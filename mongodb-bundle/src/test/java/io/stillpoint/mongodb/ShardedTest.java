@@ -154,6 +154,59 @@ class ShardedTest extends TableFixture {
     assertTrue(returned >= 1_000 && returned < 1_700, "[MONGO-6/scan-cost] " + returned);
   }
 
+  private boolean hasSegmentIndex(String shard) {
+    return onShard(shard)
+        .getCollection(tableCollections().get(0))
+        .listIndexes()
+        .into(new ArrayList<>())
+        .stream()
+        .anyMatch(index -> index.get("name").equals("segments"));
+  }
+
+  private void assertScansSegment(List<Entry> all, KeyRange.Segment segment, Runnable between) {
+    List<Entry> found = new ArrayList<>(range(new KeyRange.OfSpace(null, segment), 20, deadline()));
+    between.run();
+    EntryKey next = found.isEmpty() ? null : found.get(found.size() - 1).key().next();
+    found.addAll(range(new KeyRange.OfSpace(next, segment), all.size(), deadline()));
+    assertEquals(all.stream().filter(entry -> segment.contains(entry.key())).toList(), found);
+  }
+
+  @Test
+  @Tag("DDB-3")
+  void scansSegmentAtItsShareOfTheCostWhileChunksMoveAndOneShardLosesTheIndex() {
+    List<Entry> all =
+        IntStream.range(10_000, 20_000).mapToObj(i -> SegmentIndexTest.entry(key("" + i))).toList();
+    storage.load(table.at(), Spaces.ITEMS, all, deadline());
+    KeyRange.Segment segment = new KeyRange.Segment(3, 64);
+    String namespace = cluster.namespaces(database).get(0);
+    TableSnapshot older = closeLater(snapshot());
+    assertScansSegment(all, segment, () -> cluster.moveHalfOfChunk(namespace, new Random(1)));
+    Runnable awaitIndex =
+        () ->
+            MongoProcess.await(
+                "each shard has the index",
+                () -> {
+                  assertScansSegment(all, segment, () -> {});
+                  return cluster.shards().stream().allMatch(this::hasSegmentIndex);
+                });
+    awaitIndex.run();
+    assertEquals(all.get(0), older.items().next(), "the build does not end a snapshot");
+    MongoDatabase shard = onShard(cluster.shards().get(1));
+    assertScansSegment(
+        all, segment, () -> shard.getCollection(tableCollections().get(0)).dropIndex("segments"));
+    awaitIndex.run();
+    for (int total : List.of(5, 64, 256, 1_000_000)) {
+      KeyRange.Segment first = new KeyRange.Segment(0, total);
+      long examined =
+          profile(() -> assertScansSegment(all, first, () -> {})).stream()
+              .flatMap(List::stream)
+              .mapToLong(each -> each.getNumber("keysExamined", new BsonInt32(0)).longValue())
+              .sum();
+      long share = all.size() / Math.min(total, 256);
+      assertTrue(examined < 2 * share + 200, "[MONGO-6/segment-cost] " + total + ": " + examined);
+    }
+  }
+
   @Test
   void keepsSnapshotAndFenceWhileAllChunksMove() {
     List<String> keys = loadAndPickKeys();
