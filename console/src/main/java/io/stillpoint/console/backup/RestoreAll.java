@@ -81,7 +81,7 @@ final class RestoreAll {
     if (!failures.isEmpty()) {
       throw CommandException.failedWithOutput(
           result,
-          "Not restored. Remove the causes, and repeat the command:\n"
+          "The recovery is incomplete. Remove what causes you can, and repeat the command:\n"
               + String.join("\n", failures));
     }
     return result;

@@ -79,7 +79,11 @@ public final class HealthMonitor implements Servers.HealthSource {
 
   @Override
   public Servers.Health health() {
-    List<CheckResult> bad = recentResults().stream().filter(result -> !result.ok()).toList();
+    // Recent results could date from before the server was ready.
+    List<CheckResult> bad =
+        run(check -> true, Duration.ZERO, MONITORING_TIMEOUT).stream()
+            .filter(result -> !result.ok())
+            .toList();
     return new Servers.Health(
         bad.stream()
             .map(CheckResult::status)

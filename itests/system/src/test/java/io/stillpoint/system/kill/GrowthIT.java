@@ -1,6 +1,7 @@
 package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
@@ -80,6 +81,8 @@ class GrowthIT {
           a.resolve("keys/master.key"),
           Files.createDirectory(b.resolve("keys")).resolve("master.key"));
       try (ServerProcess second = ServerProcess.start(b, files)) {
+        JsonNode self = json(second, "server:list").path(0);
+        assertNotEquals("FAILED", self.path("health").asText(), self::toString);
         Workloads.await(
             "both are listed",
             () ->

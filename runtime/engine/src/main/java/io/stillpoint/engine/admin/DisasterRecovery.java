@@ -39,7 +39,7 @@ public interface DisasterRecovery {
       @Nullable Path masterKey,
       boolean unlisted) {}
 
-  /** What recovery does with a table or key. BLOCKED needs the operator; SKIP may not. */
+  /** What recovery does with a table or key. BLOCKED makes it incomplete; SKIP does not. */
   enum Action {
     RESTORE,
     RESTORING,

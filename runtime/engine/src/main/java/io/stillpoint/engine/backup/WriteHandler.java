@@ -12,6 +12,7 @@ import io.stillpoint.engine.backup.files.BackupInfo.Origin;
 import io.stillpoint.engine.backup.files.DataFileWriter;
 import io.stillpoint.engine.backup.files.ItemSource;
 import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.snapshot.OpenSnapshot;
 import io.stillpoint.engine.backup.store.BackupException;
@@ -131,6 +132,8 @@ final class WriteHandler extends BackupJobHandler {
     abandoned.forEach(object -> store.delete(object.key()));
     if (job().kind() == BackupJob.Kind.EXPORT) {
       store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);
+    } else {
+      SavedState.requireKeys(store);
     }
     return new DataFileWriter(
         store, job().requireFolder(), attempt, context.stores().settings().gzipLevel(), helpers());

@@ -13,6 +13,7 @@ import io.stillpoint.engine.admin.DisasterRecovery.Action;
 import io.stillpoint.engine.admin.DisasterRecovery.Plan;
 import io.stillpoint.engine.admin.DisasterRecovery.Request;
 import io.stillpoint.engine.admin.impl.StateSaver;
+import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.files.Manifest;
@@ -43,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loses deployments, and recovers them on new servers from the store alone. */
 @Tag("BKP-8")
@@ -166,11 +169,11 @@ class DisasterRecoveryTest {
     BackupServer next = start("next");
     next.engine.clock.advance(Duration.ofDays(3));
     assertActions(
-        "Both=RESTORE Deleted=SKIP Emptied=SKIP Late=RESTORE Reused=RESTORE",
+        "Both=RESTORE Deleted=SKIP Emptied=BLOCKED Late=RESTORE Reused=RESTORE",
         next.recovery.plan(ALL));
     assertEquals("{'TableNames':[]}", next.client.ok("ListTables", "{}"));
     assertActions(
-        "Both=RESTORED Deleted=SKIP Emptied=SKIP Late=RESTORED Reused=RESTORED",
+        "Both=RESTORED Deleted=SKIP Emptied=BLOCKED Late=RESTORED Reused=RESTORED",
         recover(next, ALL));
     assertEquals(both, next.contents("Both"));
     assertItems(2, next, "Reused");
@@ -238,6 +241,33 @@ class DisasterRecoveryTest {
     assertItems(4, next, "Again");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("BKP-9")
+  void addsNoFileWithWrongOrMissingKey(boolean missing) throws IOException {
+    Path secret = Files.writeString(folder.resolve("backup.key"), "k".repeat(32));
+    settings.put("store.encryptionKey", "file:" + secret);
+    BackupServer server = start("server");
+    createAndBackUp(server, "Music", 1);
+    server.saver.run();
+    if (missing) {
+      server.context.stores().configure(Map.of("store", settings.get("store")));
+    } else {
+      Files.writeString(secret, "w".repeat(32));
+    }
+
+    enableRecovery(server, "Music");
+    String id = server.backups.create(ACCOUNT, "Music", "refused", 0);
+    JobSummary job = server.jobs.await(id, running -> running.problem().isEmpty());
+    assertContains("store.encryptionKey", job.problem());
+    assertFalse(Files.exists(folder.resolve("store/continuous")));
+
+    Files.writeString(secret, "k".repeat(32));
+    server.context.stores().configure(settings);
+    server.expect(id, "COMPLETED");
+    archive(server, "Music");
+  }
+
   @Test
   void restoresKeysExceptRevokedOnes() throws IOException {
     BackupServer lost = start("lost");
@@ -257,7 +287,7 @@ class DisasterRecoveryTest {
     assertThrows(
         AdminException.class, () -> next.recovery.start(new Request(null, null, wrong, false)));
     assertActions("Music=RESTORE", next.recovery.plan(ALL));
-    assertEquals(Action.SKIP, recover(next, ALL).keys().get(0).action());
+    assertEquals(Action.BLOCKED, recover(next, ALL).keys().get(0).action());
     Path master = folder.resolve("lost/keys/master.key");
     Plan plan = recover(next, new Request(null, null, master, false));
     assertEquals(

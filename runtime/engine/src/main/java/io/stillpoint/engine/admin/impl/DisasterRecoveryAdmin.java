@@ -155,7 +155,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
                       case NEEDS_MASTER_KEY ->
                           new KeyStep(
                               name,
-                              Action.SKIP,
+                              Action.BLOCKED,
                               "Give its master key with --master-key-file. A server without keys accepts unsigned requests.");
                     }));
     return steps;
@@ -218,13 +218,12 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         return step(Action.SKIP, "It has not been lost.");
       }
       if (source == null) {
-        return !choice.damage().isEmpty()
-            ? step(Action.BLOCKED, choice.damage())
-            : step(
-                Action.SKIP,
-                saved != null
-                    ? "It has neither a backup nor an archive, so it cannot be restored."
-                    : "It was deleted, or belongs to another deployment. See --deleted and --from.");
+        if (!choice.damage().isEmpty()) {
+          return step(Action.BLOCKED, choice.damage());
+        }
+        return saved != null
+            ? step(Action.BLOCKED, "It has neither a backup nor an archive, so it cannot be restored.")
+            : step(Action.SKIP, "It was deleted, or belongs to another deployment. See --deleted and --from.");
       }
       if ((existing == null || !isRecoveredFrom(existing, source)) && selector.isDone(source)) {
         return step(Action.SKIP, "It was recovered, and deleted since. See --deleted.");

@@ -61,6 +61,9 @@ public final class ServerAdmin implements Servers {
   /** Null until the first report. */
   private volatile @Nullable Countdown nextReport;
 
+  /** A starting server fails its checks, so it reports at up to this many ticks until it passes. */
+  private int quickReports = 60;
+
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable HealthSource healthSource;
 
@@ -127,9 +130,11 @@ public final class ServerAdmin implements Servers {
     try {
       // Purges expired rows, and fails before the health checks run if the store is unavailable.
       rows.listExcept(id, Deadline.after(TIMEOUT));
-      // A starting server has no address yet.
-      nextReport = registry.clock().after(address().isEmpty() ? TICK : REPORT_INTERVAL);
-      rows.put(describeSelf(), Deadline.after(TIMEOUT));
+      Summary self = describeSelf();
+      boolean soon = self.health().equals("FAILED") && quickReports > 0;
+      quickReports = soon ? quickReports - 1 : 0;
+      nextReport = registry.clock().after(soon ? Duration.ZERO : REPORT_INTERVAL);
+      rows.put(self, Deadline.after(TIMEOUT));
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot report this server to the others: {}", e.getMessage());
     }

@@ -102,10 +102,9 @@ public final class StateSaver {
       return;
     }
     String id = service.deployment();
-    Optional<SavedState> previous = read(store, id);
+    Optional<SavedState> previous = SavedState.loadIntact(store, id);
     if (previous.isEmpty()) {
-      // Fails if this server lacks the store's encryption key, before it adds a file without it.
-      SavedState.deployments(store).forEach(other -> read(store, other));
+      SavedState.requireKeys(store);
     }
     // After a recovery, the state may be the only record of a revocation.
     Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
@@ -116,18 +115,6 @@ public final class StateSaver {
         .filter(state -> Duration.between(state.time(), now).abs().compareTo(HEARTBEAT) < 0)
         .isEmpty()) {
       next.save(store);
-    }
-  }
-
-  /** Treats a damaged state as absent, so that it is replaced. */
-  private static Optional<SavedState> read(BackupStore store, String deployment) {
-    try {
-      return SavedState.load(store, deployment);
-    } catch (BackupException e) {
-      if (e.isRetryable()) {
-        throw e;
-      }
-      return Optional.empty();
     }
   }
 

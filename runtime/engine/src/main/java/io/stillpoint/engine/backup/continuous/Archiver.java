@@ -3,6 +3,7 @@ package io.stillpoint.engine.backup.continuous;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
@@ -144,6 +145,7 @@ final class Archiver implements TablePoller.Task {
   }
 
   private Duration start(Observation seen, BackupStore store, String location) {
+    SavedState.requireKeys(store);
     boolean retry = starting != null;
     Archive archive =
         starting != null ? starting : Archive.start(seen.table(), context.clock().instant());

@@ -78,6 +78,28 @@ public record SavedState(
     }
   }
 
+  /** Like {@link #load}, but treats a damaged state as absent. */
+  public static Optional<SavedState> loadIntact(BackupStore store, String deployment) {
+    try {
+      return load(store, deployment);
+    } catch (BackupException e) {
+      if (e.isRetryable()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Checks that this server can decrypt the store's states. Call this before starting a backup, an
+   * archive or a state, which would otherwise be written under a wrong key or none.
+   *
+   * @throws BackupException retryable, if a key is missing or the store fails
+   */
+  public static void requireKeys(BackupStore store) {
+    deployments(store).forEach(deployment -> loadIntact(store, deployment));
+  }
+
   private static SavedState read(String deployment, JsonFields in) {
     JsonFields keys = in.child("keys");
     return new SavedState(
