@@ -133,7 +133,7 @@ final class RestoreAll {
     }
     return Stream.of(
             plan.deployment() == null
-                ? "The store has no saved state, so this plan has no keys and may include deleted tables."
+                ? "The store has no saved state to recover from, so this plan has no keys and may include deleted tables."
                 : "Deployment "
                     + plan.deployment()
                     + ", last saved "

@@ -222,8 +222,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
           return step(Action.BLOCKED, choice.damage());
         }
         return saved != null
-            ? step(Action.BLOCKED, "It has neither a backup nor an archive, so it cannot be restored.")
-            : step(Action.SKIP, "It was deleted, or belongs to another deployment. See --deleted and --from.");
+            ? step(
+                Action.BLOCKED, "It has neither a backup nor an archive, so it cannot be restored.")
+            : step(
+                Action.SKIP,
+                "It was deleted, or belongs to another deployment. See --deleted and --from.");
       }
       if ((existing == null || !isRecoveredFrom(existing, source)) && selector.isDone(source)) {
         return step(Action.SKIP, "It was recovered, and deleted since. See --deleted.");

@@ -118,7 +118,7 @@ public final class ServerAdmin implements Servers {
               + Throwables.message(e)
               + (refused
                   ? ""
-                  : " health:check shows where it is. It is safe to repeat the command."));
+                  : " backend:list shows the instances, and health:check which one has the store. It is safe to repeat the command."));
     }
   }
 

@@ -129,7 +129,11 @@ public final class TableOperations {
    */
   public String place(String table, @Nullable String requested, Deadline deadline) {
     String instance = requested == null ? settings.current().instanceFor(table) : requested;
-    checkPlacement(table, instance, deadline);
+    String remedy =
+        requested == null
+            ? "Change place.<pattern>= or default= in etc/stillpoint.cfg"
+            : "Choose another instance";
+    checkPlacement(table, instance, remedy, deadline);
     return instance;
   }
 
@@ -175,7 +179,7 @@ public final class TableOperations {
    * Rejects a configured placement on an instance that is missing or that not all servers can
    * reach.
    */
-  private void checkPlacement(String table, String instance, Deadline deadline) {
+  private void checkPlacement(String table, String instance, String remedy, Deadline deadline) {
     List<String> running =
         backends.instances().stream()
             .filter(state -> !state.rejected())
@@ -191,8 +195,9 @@ public final class TableOperations {
               + (running.isEmpty()
                   ? "No backend instance is running."
                   : "Running: " + String.join(", ", running) + ".")
-              + " Change place.<pattern>= or default= in etc/stillpoint.cfg, or start the"
-              + " instance.");
+              + " "
+              + remedy
+              + ", or start the instance.");
     }
     registry
         .placementProblem(instance, deadline)
@@ -205,7 +210,9 @@ public final class TableOperations {
                       + instance
                       + "'. "
                       + problem
-                      + " Change place.<pattern>= or default= in etc/stillpoint.cfg.");
+                      + " "
+                      + remedy
+                      + ".");
             });
   }
 
