@@ -38,7 +38,10 @@ public final class SegmentIndex {
             true);
     database.write(document("update", collection, "updates", List.of(update)), deadline);
     BsonDocument index = document("name", NAME, "key", document(BUCKET, 1, "_id", 1, HASH, 1));
-    database.write(document("createIndexes", collection, "indexes", List.of(index)), deadline);
+    // By default, a build waits for every voting member, even one that is down.
+    database.write(
+        document("createIndexes", collection, "indexes", List.of(index), "commitQuorum", "majority"),
+        deadline);
   }
 
   /**
