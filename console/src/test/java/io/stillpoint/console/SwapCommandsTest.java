@@ -112,6 +112,7 @@ class SwapCommandsTest {
     shell.run("swap:abort Music");
     shell.run("swap:back --group shop");
     shell.run("swap:finish Music Cities");
+    shell.run("swap:finish Music --force");
 
     assertEquals(
         List.of(
@@ -119,7 +120,8 @@ class SwapCommandsTest {
             "begin [Customers, Orders] pg false",
             "abort [Music]",
             "back [Customers, Orders]",
-            "finish [Music, Cities]"),
+            "finish [Music, Cities] false",
+            "finish [Music] true"),
         requests);
     shell.assertUsageError("backend:swap Music");
     shell.assertUsageError("backend:swap --to pg");

@@ -40,7 +40,8 @@ public final class SegmentIndex {
     BsonDocument index = document("name", NAME, "key", document(BUCKET, 1, "_id", 1, HASH, 1));
     // By default, a build waits for every voting member, even one that is down.
     database.write(
-        document("createIndexes", collection, "indexes", List.of(index), "commitQuorum", "majority"),
+        document(
+            "createIndexes", collection, "indexes", List.of(index), "commitQuorum", "majority"),
         deadline);
   }
 

@@ -20,6 +20,9 @@ class RateLimitFilterTest {
 
   @BeforeEach
   void listen() {
+    // Another test in this JVM may have set up the server's logs.
+    context.resetTurboFilterList();
+    context.getLogger("stillpoint.audit").setAdditive(true);
     context.addTurboFilter(new RateLimitFilter(() -> now));
     lines.start();
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(lines);

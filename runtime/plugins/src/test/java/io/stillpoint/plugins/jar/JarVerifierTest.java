@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.plugins.PluginSummary;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +47,11 @@ class JarVerifierTest {
         entries.put("io/stillpoint/plugins/jar/" + file.getFileName(), Files.readAllBytes(file));
       }
     }
+    for (Class<?> type : PluginSummary.class.getNestMembers()) {
+      try (InputStream in = type.getResourceAsStream("/" + entryOf(type))) {
+        entries.put(entryOf(type), in.readAllBytes());
+      }
+    }
     entries.put(
         LIBRARY, zip(Map.of("driver/A.class", classFor(8), "driver/B.class", classFor(99))));
   }
@@ -57,7 +63,7 @@ class JarVerifierTest {
         Manifest-Version: 1.0
         Bundle-SymbolicName: com.example
         Provide-Capability: stillpoint.backend
-        Import-Package: org.osgi.framework,javax.xml.stream
+        Import-Package: org.osgi.framework,javax.xml.stream,javax.security.auth.x500
         Bundle-ClassPath: .,lib/driver.jar
         %s
         """
