@@ -179,7 +179,8 @@ class BuiltServerIT {
             + "exec \"$@\" 2>&3; }";
     StillpointProcess server =
         stillpoint.startAs(List.of("sh", "-c", full, "sh"), "--data", "d", "--port", "0");
-    server.awaitLine("serves DynamoDB requests");
+    // Not the banner: on a slow machine, it is queued behind a blocked progress message.
+    stillpoint.awaitShown("d", "health:check", "Finished");
     assertTrue(
         Files.readString(folder.resolve("d/log/stillpoint.log")).contains(" WARN "),
         "a warning must be pending");
