@@ -121,12 +121,11 @@ class ConnectingTest {
     try (ShardedCluster cluster =
         new ShardedCluster(List.of(1, 1), "--keyFile=" + keyFile(folder))) {
       createUser(cluster.routers().get(0));
-      try (MongoInstance instance = start(cluster.uri(), "user=app", password);
-          MongoClient root = MongoClients.create(cluster.uri().replace("//", "//root:root@"))) {
+      try (MongoInstance instance = start(cluster.uri(), "user=app", password)) {
         awaitStatus("FAILED Access .*listShards.*clusterMonitor.*");
-        grant(root, "clusterMonitor");
+        grant(cluster, "clusterMonitor");
         awaitStatus("FAILED Access .*enableSharding\\).*");
-        grant(root, "enableSharding");
+        grant(cluster, "enableSharding");
         awaitStatus("SERVING.*");
         assertRollsBackAbandonedTransaction(instance.storage(), cluster.routers().get(0));
         MongoProcess shard = cluster.shards().get(1).primary();
@@ -138,9 +137,14 @@ class ConnectingTest {
     }
   }
 
-  private static void grant(MongoClient root, String role) {
-    root.getDatabase("admin")
-        .runCommand(BsonDocument.parse("{grantRolesToUser: 'app', roles: ['" + role + "']}"));
+  /** Grants through every router, because each caches a user's roles for 30 seconds. */
+  private static void grant(ShardedCluster cluster, String role) {
+    for (MongoProcess router : cluster.routers()) {
+      try (MongoClient root = MongoClients.create("mongodb://root:root@" + router.host())) {
+        root.getDatabase("admin")
+            .runCommand(BsonDocument.parse("{grantRolesToUser: 'app', roles: ['" + role + "']}"));
+      }
+    }
   }
 
   /** An open transaction of the same user and application keeps the table from being deleted. */
