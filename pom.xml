@@ -749,7 +749,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
             </goals>
             <configuration>
               <target>
-                <echo level="info">A full build takes about 11 minutes on two cores. With -Pquick it takes under three.</echo>
+                <echo level="info">A full build takes about 16 minutes on two cores. With -Pquick it takes a few.</echo>
               </target>
             </configuration>
           </execution>

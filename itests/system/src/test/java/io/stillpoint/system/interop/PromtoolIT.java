@@ -61,6 +61,7 @@ class PromtoolIT {
                   .streamSpecification(
                       stream -> stream.streamEnabled(true).streamViewType("KEYS_ONLY")));
       admin.shell("backup:create", TABLE);
+      admin.shell("table:verify", TABLE);
       SdkTable.create(sdk, "Moved", Workloads.TIMEOUT);
       admin.shell("backend:swap", "Moved", "--to", "local");
 
