@@ -28,9 +28,13 @@ public enum MutantModule {
   static final Set<String> SHARED =
       Set.of(
           "io.stillpoint.cassandra.testing.CassandraTestServer",
+          "io.stillpoint.mongodb.testing.ClusterClient",
           "io.stillpoint.mongodb.testing.FailPoint",
           "io.stillpoint.mongodb.testing.MongoBinaries",
+          "io.stillpoint.mongodb.testing.MongoProcess",
           "io.stillpoint.mongodb.testing.MongoTestServer",
+          "io.stillpoint.mongodb.testing.ReplicaSet",
+          "io.stillpoint.mongodb.testing.ShardedCluster",
           "io.stillpoint.postgres.TestServer",
           "io.stillpoint.postgres.database.Address",
           "io.stillpoint.support.config.SecretReference");
