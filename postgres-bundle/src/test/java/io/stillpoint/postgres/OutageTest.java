@@ -211,7 +211,7 @@ class OutageTest {
   @Test
   void staysAvailableWhenOnlyNewConnectionsFail() throws Exception {
     String name = TestServer.createDatabase();
-    try (Database database = Database.open("test", TestServer.address(name), 2)) {
+    try (Database database = Database.open("test", TestServer.address(name), 2, null)) {
       assertEquals(1, database.read(OutageTest::selectOne, defaultDeadline()));
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS false");
       TestServer.execute(

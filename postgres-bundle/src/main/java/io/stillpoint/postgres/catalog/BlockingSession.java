@@ -2,12 +2,10 @@ package io.stillpoint.postgres.catalog;
 
 import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,40 +59,30 @@ record BlockingSession(
 
   /** Returns other sessions' locks on the relations, in any mode. */
   static List<BlockingSession> find(Session session, List<String> relations) throws SQLException {
-    List<BlockingSession> blockers = new ArrayList<>();
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT DISTINCT c.relname, coalesce(l.pid, 0), coalesce(nullif(a.application_name,"
-                + " ''), nullif(a.backend_type, 'client backend'), ''), l.mode, a.xact_start, "
-                + YIELDS
-                + LOCKS
-                + " ORDER BY 1, 2, 4")) {
-      select.setArray(1, session.array("text", relations.toArray()));
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          OffsetDateTime since = rows.getObject(5, OffsetDateTime.class);
-          blockers.add(
-              new BlockingSession(
-                  rows.getString(1),
-                  rows.getInt(2),
-                  rows.getString(3),
-                  rows.getString(4),
-                  since == null ? null : since.toInstant(),
-                  rows.getBoolean(6)));
-        }
-      }
-    }
-    return blockers;
+    String sql =
+        "SELECT DISTINCT c.relname, coalesce(l.pid, 0), coalesce(nullif(a.application_name,"
+            + " ''), nullif(a.backend_type, 'client backend'), ''), l.mode, a.xact_start, "
+            + YIELDS
+            + LOCKS
+            + " ORDER BY 1, 2, 4";
+    return session.list(sql, BlockingSession::read, session.textArray(relations));
+  }
+
+  private static BlockingSession read(ResultSet row) throws SQLException {
+    OffsetDateTime since = row.getObject(5, OffsetDateTime.class);
+    return new BlockingSession(
+        row.getString(1),
+        row.getInt(2),
+        row.getString(3),
+        row.getString(4),
+        since == null ? null : since.toInstant(),
+        row.getBoolean(6));
   }
 
   /** Cancels builds of the relations' segment indexes, which a later scan starts again. */
   static void cancelIndexBuilds(Session session, List<String> relations) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT pg_cancel_backend(l.pid)" + LOCKS + " AND " + BUILDS_SEGMENT_INDEX)) {
-      select.setArray(1, session.array("text", relations.toArray()));
-      select.execute();
-    }
+    String sql = "SELECT pg_cancel_backend(l.pid)" + LOCKS + " AND " + BUILDS_SEGMENT_INDEX;
+    session.list(sql, row -> true, session.textArray(relations));
   }
 
   /**
@@ -102,13 +90,8 @@ record BlockingSession(
    * after another session has waited for {@code deadlock_timeout}.
    */
   static long yieldMillis(Session session) throws SQLException {
-    try (PreparedStatement select =
-            session.prepare(
-                "SELECT setting::bigint FROM pg_settings WHERE name = 'deadlock_timeout'");
-        ResultSet rows = select.executeQuery()) {
-      rows.next();
-      return rows.getLong(1) + YIELD_MARGIN_MILLIS;
-    }
+    String sql = "SELECT setting::bigint FROM pg_settings WHERE name = 'deadlock_timeout'";
+    return session.find(sql, row -> row.getLong(1)).orElseThrow() + YIELD_MARGIN_MILLIS;
   }
 
   /**
@@ -116,13 +99,7 @@ record BlockingSession(
    * that would probably time out; correctness relies on the lock that DROP TABLE takes.
    */
   static boolean hasReader(Session session, List<String> relations) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare("SELECT EXISTS (SELECT" + LOCKS + " AND l.mode = 'AccessShareLock')")) {
-      select.setArray(1, session.array("text", relations.toArray()));
-      try (ResultSet rows = select.executeQuery()) {
-        rows.next();
-        return rows.getBoolean(1);
-      }
-    }
+    String sql = "SELECT EXISTS (SELECT" + LOCKS + " AND l.mode = 'AccessShareLock')";
+    return session.isTrue(sql, session.textArray(relations));
   }
 }

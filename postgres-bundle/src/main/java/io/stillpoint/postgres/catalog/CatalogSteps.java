@@ -4,10 +4,11 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Performs the catalog database's steps of creating and deleting a table in the {@link
@@ -18,7 +19,7 @@ import java.util.List;
  * revision. Each final step therefore checks the revision at which its operation began.
  */
 final class CatalogSteps {
-  /** Matches a table's row by ID, revision and state. See {@link #bindUnchanged}. */
+  /** Matches a table's row by ID, revision and state. */
   private static final String WHERE_UNCHANGED = " WHERE id = ? AND revision = ? AND state = ?";
 
   private CatalogSteps() {}
@@ -47,23 +48,20 @@ final class CatalogSteps {
     if (existing != null) {
       return Creation.existing(existing);
     }
-    try (PreparedStatement insert =
-        session.prepare(
+    Optional<String> transactionId =
+        session.find(
             "INSERT INTO tables (id, account, name, revision, state, spaces, document)"
-                + " VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING"
-                + " RETURNING xmin::text")) {
-      insert.setObject(1, created.id().value());
-      insert.setString(2, created.account());
-      insert.setString(3, created.name());
-      insert.setLong(4, created.revision());
-      insert.setString(5, Catalog.CREATING);
-      insert.setArray(6, Catalog.spaces(session, created));
-      insert.setBytes(7, created.document().array());
-      try (ResultSet rows = insert.executeQuery()) {
-        if (rows.next()) {
-          return new Creation(created, false, rows.getString(1));
-        }
-      }
+                + " VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING RETURNING xmin::text",
+            row -> row.getString(1),
+            created.id().value(),
+            created.account(),
+            created.name(),
+            created.revision(),
+            Catalog.CREATING,
+            Catalog.spaces(session, created),
+            created.document());
+    if (transactionId.isPresent()) {
+      return new Creation(created, false, transactionId.get());
     }
     StoredTable resumed = resumeCreation(session, created.id());
     if (resumed != null) {
@@ -82,16 +80,10 @@ final class CatalogSteps {
    * resumed.
    */
   private static StoredTable resumeCreation(Session session, TableId id) throws SQLException {
-    try (PreparedStatement update =
-        session.prepare(
-            "UPDATE tables SET state = state WHERE id = ? AND state = ?"
-                + " RETURNING id, account, name, revision, 'LIVE', spaces, document")) {
-      update.setObject(1, id.value());
-      update.setString(2, Catalog.CREATING);
-      try (ResultSet rows = update.executeQuery()) {
-        return rows.next() ? Catalog.table(rows) : null;
-      }
-    }
+    String sql =
+        "UPDATE tables SET state = state WHERE id = ? AND state = ?"
+            + " RETURNING id, account, name, revision, 'LIVE', spaces, document";
+    return session.find(sql, Catalog::table, id.value(), Catalog.CREATING).orElse(null);
   }
 
   /** Marks the table LIVE once its relations exist. */
@@ -107,25 +99,21 @@ final class CatalogSteps {
    */
   static Void abortCreation(Session session, Creation creation) throws SQLException {
     StoredTable created = creation.table();
-    try (PreparedStatement delete =
-        session.prepare("DELETE FROM tables" + WHERE_UNCHANGED + " AND xmin::text = ?")) {
-      bindUnchanged(delete, 1, created, Catalog.CREATING);
-      delete.setString(4, creation.transactionId());
-      if (delete.executeUpdate() == 0 && transition(session, created, TableState.DELETING)) {
-        scheduleDrop(session, created.id(), 0);
-      }
+    String sql = "DELETE FROM tables" + WHERE_UNCHANGED + " AND xmin::text = ?";
+    // No xmin is empty, so a resumed creation deletes nothing.
+    String xmin = Objects.requireNonNullElse(creation.transactionId(), "");
+    if (session.update(sql, created.id().value(), created.revision(), Catalog.CREATING, xmin) == 0
+        && transition(session, created, TableState.DELETING)) {
+      scheduleDrop(session, created.id(), 0);
     }
     return null;
   }
 
   private static boolean transition(Session session, StoredTable created, TableState state)
       throws SQLException {
-    try (PreparedStatement update =
-        session.prepare("UPDATE tables SET state = ?" + WHERE_UNCHANGED)) {
-      update.setString(1, state.name());
-      bindUnchanged(update, 2, created, Catalog.CREATING);
-      return update.executeUpdate() == 1;
-    }
+    String sql = "UPDATE tables SET state = ?" + WHERE_UNCHANGED;
+    UUID id = created.id().value();
+    return session.update(sql, state.name(), id, created.revision(), Catalog.CREATING) == 1;
   }
 
   /** Removes the row of a creation that the data database has permanently rejected. */
@@ -167,26 +155,14 @@ final class CatalogSteps {
   /** Removes a DELETING table's row after its data has been dropped. */
   static Void endDeletion(Session session, StoredTable deleting) throws SQLException {
     if (remove(session, deleting, TableState.DELETING.name())) {
-      try (PreparedStatement delete = session.prepare("DELETE FROM reclaim WHERE table_id = ?")) {
-        delete.setObject(1, deleting.id().value());
-        delete.executeUpdate();
-      }
+      session.update("DELETE FROM reclaim WHERE table_id = ?", deleting.id().value());
     }
     return null;
   }
 
   private static boolean remove(Session session, StoredTable table, String state)
       throws SQLException {
-    try (PreparedStatement delete = session.prepare("DELETE FROM tables" + WHERE_UNCHANGED)) {
-      bindUnchanged(delete, 1, table, state);
-      return delete.executeUpdate() == 1;
-    }
-  }
-
-  private static void bindUnchanged(
-      PreparedStatement change, int first, StoredTable table, String state) throws SQLException {
-    change.setObject(first, table.id().value());
-    change.setLong(first + 1, table.revision());
-    change.setString(first + 2, state);
+    String sql = "DELETE FROM tables" + WHERE_UNCHANGED;
+    return session.update(sql, table.id().value(), table.revision(), state) == 1;
   }
 }

@@ -5,8 +5,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.drop.DropAttempt;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import java.sql.Array;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -33,25 +32,13 @@ final class DataSteps {
 
   private static boolean insertFence(Session session, StoredTable table, String state)
       throws SQLException {
-    try (PreparedStatement insert = session.prepare(Fence.INSERT)) {
-      insert.setObject(1, table.id().value());
-      insert.setLong(2, table.revision());
-      insert.setString(3, state);
-      insert.setArray(4, Catalog.spaces(session, table));
-      return insert.executeUpdate() == 1;
-    }
+    Array spaces = Catalog.spaces(session, table);
+    return session.update(Fence.INSERT, table.id().value(), table.revision(), state, spaces) == 1;
   }
 
   /** Locks and returns the fence. Its state is null if the table does not exist. */
   private static Fence lockFence(Session session, TableId table) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT " + Fence.COLUMNS + " FROM fence f WHERE f.table_id = ? FOR UPDATE")) {
-      select.setObject(1, table.value());
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? Fence.of(table, rows, 1) : Fence.none(table);
-      }
-    }
+    return Fence.find(session, table, " FOR UPDATE");
   }
 
   /**
@@ -78,14 +65,8 @@ final class DataSteps {
 
   /** Returns the spaces listed in the table's fence, which must exist. */
   private static Set<Integer> spaces(Session session, TableId table) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare("SELECT spaces FROM fence WHERE table_id = ?")) {
-      select.setObject(1, table.value());
-      try (ResultSet rows = select.executeQuery()) {
-        rows.next();
-        return Catalog.spaces(rows.getArray(1));
-      }
-    }
+    String sql = "SELECT spaces FROM fence WHERE table_id = ?";
+    return session.find(sql, row -> Catalog.spaces(row.getArray(1)), table.value()).orElseThrow();
   }
 
   /**
@@ -105,8 +86,7 @@ final class DataSteps {
       fence = lockFence(session, deleting.id());
     }
     // Nothing to drop: the deleted-table record rejects any delayed creation, and a higher revision
-    // is a newer
-    // table.
+    // is a newer table.
     if (fence.state() == null || fence.revision() > deleting.revision()) {
       return true;
     }

@@ -5,10 +5,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.UUID;
 
 /**
  * Keeps a table's definition consistent with its data while a snapshot opens (PG-2).
@@ -52,20 +49,14 @@ public final class DefinitionLock implements AutoCloseable {
   private void lockAndRead() throws SQLException {
     Session session = connection.session();
     session.begin();
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT id FROM tables WHERE account = ? AND name = ? AND state <> '"
-                + Catalog.CREATING
-                + "' FOR SHARE")) {
-      select.setString(1, account);
-      select.setString(2, name);
-      try (ResultSet rows = select.executeQuery()) {
-        if (rows.next()) {
-          TableId id = new TableId(rows.getObject(1, UUID.class));
-          row = Catalog.find(session, id, false);
-          pending = PendingDefinition.find(session, id);
-        }
-      }
+    String sql =
+        "SELECT id FROM tables WHERE account = ? AND name = ? AND state <> '"
+            + Catalog.CREATING
+            + "' FOR SHARE";
+    TableId id = session.find(sql, Catalog::id, account, name).orElse(null);
+    if (id != null) {
+      row = Catalog.find(session, id, false);
+      pending = PendingDefinition.find(session, id);
     }
   }
 

@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
@@ -52,13 +51,12 @@ public record Fence(TableId table, long revision, TableState state) {
 
   /** Reads a table's fence without locking it. */
   public static Fence find(Session session, TableId table) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare("SELECT " + COLUMNS + " FROM fence f WHERE f.table_id = ?")) {
-      select.setObject(1, table.value());
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? of(table, rows, 1) : none(table);
-      }
-    }
+    return find(session, table, "");
+  }
+
+  static Fence find(Session session, TableId table, String lockingClause) throws SQLException {
+    String sql = "SELECT " + COLUMNS + " FROM fence f WHERE f.table_id = ?" + lockingClause;
+    return session.find(sql, row -> of(table, row, 1), table.value()).orElse(none(table));
   }
 
   /** Returns whether the table is LIVE at the expected revision. */

@@ -5,12 +5,13 @@ import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.drop.DropAttempt;
+import java.sql.Array;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,38 +46,25 @@ public final class Orphans {
   }
 
   private static Map<String, TableId> relations(Session session) throws SQLException {
+    String sql =
+        "SELECT relname FROM pg_class WHERE relkind = 'r'"
+            + " AND relnamespace = to_regnamespace(current_schema())";
     Map<String, TableId> found = new TreeMap<>();
-    try (PreparedStatement select =
-            session.prepare(
-                "SELECT relname FROM pg_class WHERE relkind = 'r'"
-                    + " AND relnamespace = to_regnamespace(current_schema())");
-        ResultSet rows = select.executeQuery()) {
-      while (rows.next()) {
-        TableId table = Relation.table(rows.getString(1));
-        if (table != null) {
-          found.put(rows.getString(1), table);
-        }
+    for (String name : session.list(sql, row -> row.getString(1))) {
+      TableId table = Relation.table(name);
+      if (table != null) {
+        found.put(name, table);
       }
     }
     return found;
   }
 
   /** Returns those of the tables that have a catalog row, in any state. */
-  private static Set<TableId> findCataloged(Session session, Iterable<TableId> tables)
+  private static Set<TableId> findCataloged(Session session, Collection<TableId> tables)
       throws SQLException {
-    List<UUID> ids = new ArrayList<>();
-    tables.forEach(table -> ids.add(table.value()));
-    Set<TableId> known = new HashSet<>();
-    try (PreparedStatement select =
-        session.prepare("SELECT id FROM tables WHERE id = ANY (?::uuid[])")) {
-      select.setArray(1, session.array("uuid", ids.toArray()));
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          known.add(new TableId(rows.getObject(1, UUID.class)));
-        }
-      }
-    }
-    return known;
+    Array ids = session.array("uuid", tables.stream().map(TableId::value).toArray());
+    return Set.copyOf(
+        session.list("SELECT id FROM tables WHERE id = ANY (?::uuid[])", Catalog::id, ids));
   }
 
   private static List<Orphan> sizes(Session session, Set<String> relations) throws SQLException {
@@ -86,7 +74,7 @@ public final class Orphans {
             "SELECT relname, pg_total_relation_size(oid) FROM pg_class"
                 + " WHERE relname = ANY (?::text[])"
                 + " AND relnamespace = to_regnamespace(current_schema())")) {
-      select.setArray(1, session.array("text", relations.toArray()));
+      select.setArray(1, session.textArray(relations));
       try (ResultSet rows = select.executeQuery()) {
         while (rows.next()) {
           long bytes = rows.getLong(2);
@@ -146,16 +134,10 @@ public final class Orphans {
     if (!findCataloged(session, List.of(table)).isEmpty()) {
       return false;
     }
-    try (PreparedStatement insert =
-        session.prepare(
-            "INSERT INTO tables (id, account, name, revision, state, spaces, document)"
-                + " VALUES (?, '', ?, 0, '"
-                + Catalog.CREATING
-                + "', '{}', '') ON CONFLICT DO NOTHING")) {
-      insert.setObject(1, table.value());
-      insert.setString(2, table.toString());
-      return insert.executeUpdate() == 1;
-    }
+    String sql =
+        "INSERT INTO tables (id, account, name, revision, state, spaces, document)"
+            + " VALUES (?, '', ?, 0, ?, '{}', '') ON CONFLICT DO NOTHING";
+    return session.update(sql, table.value(), table.toString(), Catalog.CREATING) == 1;
   }
 
   private static List<String> drop(Session session, TableId table, List<String> names)
@@ -165,14 +147,11 @@ public final class Orphans {
         || RelationDrops.tryDrop(session, existing) != DropAttempt.Result.DROPPED) {
       return List.of();
     }
-    try (PreparedStatement fence =
-        session.prepare(
-            "INSERT INTO fence VALUES (?, 0, ?, '{}') ON CONFLICT (table_id)"
-                + " DO UPDATE SET state = excluded.state, spaces = excluded.spaces")) {
-      fence.setObject(1, table.value());
-      fence.setString(2, Fence.GONE);
-      fence.executeUpdate();
-    }
+    session.update(
+        "INSERT INTO fence VALUES (?, 0, ?, '{}') ON CONFLICT (table_id)"
+            + " DO UPDATE SET state = excluded.state, spaces = excluded.spaces",
+        table.value(),
+        Fence.GONE);
     return existing;
   }
 }

@@ -5,13 +5,10 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 
 /**
  * A definition change that is recorded in the catalog database but not yet applied to the table's
@@ -34,14 +31,8 @@ record PendingDefinition(long revision, Set<Integer> spaces, Bytes document, Str
 
   /** Returns the table's pending definition, or null if it has none. */
   static PendingDefinition find(Session session, TableId table) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT revision, spaces, document, xmin::text FROM pending WHERE table_id = ?")) {
-      select.setObject(1, table.value());
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? read(rows) : null;
-      }
-    }
+    String sql = "SELECT revision, spaces, document, xmin::text FROM pending WHERE table_id = ?";
+    return session.find(sql, PendingDefinition::read, table.value()).orElse(null);
   }
 
   private static PendingDefinition read(ResultSet row) throws SQLException {
@@ -54,29 +45,20 @@ record PendingDefinition(long revision, Set<Integer> spaces, Bytes document, Str
 
   /** Returns the tables that have a pending definition. */
   static List<TableId> tables(Session session) throws SQLException {
-    List<TableId> tables = new ArrayList<>();
-    try (PreparedStatement select = session.prepare("SELECT table_id FROM pending");
-        ResultSet rows = select.executeQuery()) {
-      while (rows.next()) {
-        tables.add(new TableId(rows.getObject(1, UUID.class)));
-      }
-    }
-    return tables;
+    return session.list("SELECT table_id FROM pending", Catalog::id);
   }
 
   /** Records a pending definition and returns the row's {@code xmin}. */
   static String insert(Session session, StoredTable altered) throws SQLException {
-    try (PreparedStatement insert =
-        session.prepare("INSERT INTO pending VALUES (?, ?, ?, ?) RETURNING xmin::text")) {
-      insert.setObject(1, altered.id().value());
-      insert.setLong(2, altered.revision());
-      insert.setArray(3, Catalog.spaces(session, altered));
-      insert.setBytes(4, altered.document().array());
-      try (ResultSet rows = insert.executeQuery()) {
-        rows.next();
-        return rows.getString(1);
-      }
-    }
+    return session
+        .find(
+            "INSERT INTO pending VALUES (?, ?, ?, ?) RETURNING xmin::text",
+            row -> row.getString(1),
+            altered.id().value(),
+            altered.revision(),
+            Catalog.spaces(session, altered),
+            altered.document())
+        .orElseThrow();
   }
 
   /**
@@ -84,18 +66,11 @@ record PendingDefinition(long revision, Set<Integer> spaces, Bytes document, Str
    * resumed.
    */
   static Void touch(Session session, TableId table) throws SQLException {
-    try (PreparedStatement update =
-        session.prepare("UPDATE pending SET revision = revision WHERE table_id = ?")) {
-      update.setObject(1, table.value());
-      update.executeUpdate();
-    }
+    session.update("UPDATE pending SET revision = revision WHERE table_id = ?", table.value());
     return null;
   }
 
   static void remove(Session session, TableId table) throws SQLException {
-    try (PreparedStatement delete = session.prepare("DELETE FROM pending WHERE table_id = ?")) {
-      delete.setObject(1, table.value());
-      delete.executeUpdate();
-    }
+    session.update("DELETE FROM pending WHERE table_id = ?", table.value());
   }
 }

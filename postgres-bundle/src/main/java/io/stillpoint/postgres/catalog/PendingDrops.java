@@ -5,12 +5,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.drop.DropAttempt;
 import io.stillpoint.support.drop.DropQueue.PendingDrop;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * Processes the {@code reclaim} table, which lists the relations waiting to be dropped. Each method
@@ -24,20 +20,13 @@ final class PendingDrops {
    * which occur when two servers drop the last relations concurrently.
    */
   static List<PendingDrop> all(Session session) throws SQLException {
-    List<PendingDrop> found = new ArrayList<>();
-    try (PreparedStatement select =
-            session.prepare(
-                "SELECT id, coalesce((SELECT ceil(extract(epoch FROM min(r.due)"
-                    + " - clock_timestamp()) * 1000)::bigint FROM reclaim r"
-                    + " WHERE r.table_id = id), 0)"
-                    + " FROM (SELECT table_id AS id FROM reclaim UNION"
-                    + " SELECT id FROM tables WHERE state = 'DELETING') AS leftovers");
-        ResultSet rows = select.executeQuery()) {
-      while (rows.next()) {
-        found.add(new PendingDrop(new TableId(rows.getObject(1, UUID.class)), rows.getLong(2)));
-      }
-    }
-    return found;
+    return session.list(
+        "SELECT id, coalesce((SELECT ceil(extract(epoch FROM min(r.due)"
+            + " - clock_timestamp()) * 1000)::bigint FROM reclaim r"
+            + " WHERE r.table_id = id), 0)"
+            + " FROM (SELECT table_id AS id FROM reclaim UNION"
+            + " SELECT id FROM tables WHERE state = 'DELETING') AS leftovers",
+        row -> new PendingDrop(Catalog.id(row), row.getLong(2)));
   }
 
   /**
@@ -72,46 +61,29 @@ final class PendingDrops {
       if (result != DropAttempt.Result.DROPPED) {
         return new DropAttempt(result, holders);
       }
-      try (PreparedStatement delete =
-          session.prepare("DELETE FROM reclaim WHERE relation = ANY (?::text[])")) {
-        delete.setArray(1, session.array("text", due.toArray()));
-        delete.executeUpdate();
-      }
+      session.update(
+          "DELETE FROM reclaim WHERE relation = ANY (?::text[])", session.textArray(due));
     }
     return checkRemaining(session, table);
   }
 
   /** Cancels a relation's pending drop, if it has one. */
   static void cancel(Session session, String relation) throws SQLException {
-    try (PreparedStatement delete = session.prepare("DELETE FROM reclaim WHERE relation = ?")) {
-      delete.setString(1, relation);
-      delete.executeUpdate();
-    }
+    session.update("DELETE FROM reclaim WHERE relation = ?", relation);
   }
 
   /** Reports whether any relation of the table is still waiting to be dropped. */
   static DropAttempt checkRemaining(Session session, TableId table) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare("SELECT EXISTS (SELECT FROM reclaim WHERE table_id = ?)")) {
-      select.setObject(1, table.value());
-      try (ResultSet rows = select.executeQuery()) {
-        rows.next();
-        return rows.getBoolean(1) ? DropAttempt.INCOMPLETE : DropAttempt.COMPLETE;
-      }
-    }
+    String sql = "SELECT EXISTS (SELECT FROM reclaim WHERE table_id = ?)";
+    return session.isTrue(sql, table.value()) ? DropAttempt.INCOMPLETE : DropAttempt.COMPLETE;
   }
 
   /** Returns whether the table is DELETING and, if so, locks its row. */
   private static boolean lockIfDeleting(Session session, TableId table) throws SQLException {
     // Without the lock, another server could finish the delete and recreate the ID, and this
     // transaction would remove the new table.
-    try (PreparedStatement select =
-        session.prepare("SELECT FROM tables WHERE id = ? AND state = 'DELETING' FOR UPDATE")) {
-      select.setObject(1, table.value());
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next();
-      }
-    }
+    return session.exists(
+        "SELECT FROM tables WHERE id = ? AND state = 'DELETING' FOR UPDATE", table.value());
   }
 
   /**
@@ -119,19 +91,9 @@ final class PendingDrops {
    * has locked.
    */
   private static List<String> lockDueRelations(Session session, TableId table) throws SQLException {
-    List<String> due = new ArrayList<>();
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT relation FROM reclaim WHERE table_id = ? AND due <= clock_timestamp()"
-                + " ORDER BY relation <> ?, relation FOR UPDATE SKIP LOCKED")) {
-      select.setObject(1, table.value());
-      select.setString(2, Relation.items(table));
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          due.add(rows.getString(1));
-        }
-      }
-    }
-    return due;
+    String sql =
+        "SELECT relation FROM reclaim WHERE table_id = ? AND due <= clock_timestamp()"
+            + " ORDER BY relation <> ?, relation FOR UPDATE SKIP LOCKED";
+    return session.list(sql, row -> row.getString(1), table.value(), Relation.items(table));
   }
 }

@@ -21,20 +21,15 @@ public record PinnedTable(StoredTable table, String marker) {
    * transaction's first query, which fixes its point in time.
    */
   public static PinnedTable find(Session session, String account, String name) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT "
-                + Catalog.COLUMNS
-                + ", pg_current_snapshot()::text FROM tables WHERE account = ?"
-                + " AND name = ? AND state <> '"
-                + Catalog.CREATING
-                + "'")) {
-      select.setString(1, account);
-      select.setString(2, name);
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? new PinnedTable(Catalog.table(rows), rows.getString(8)) : null;
-      }
-    }
+    String sql =
+        "SELECT "
+            + Catalog.COLUMNS
+            + ", pg_current_snapshot()::text FROM tables WHERE account = ? AND name = ? AND state <> '"
+            + Catalog.CREATING
+            + "'";
+    return session
+        .find(sql, row -> new PinnedTable(Catalog.table(row), row.getString(8)), account, name)
+        .orElse(null);
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.stillpoint.postgres.catalog;
 
 import io.stillpoint.api.bytes.Bytes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -34,7 +32,8 @@ public final class StoredKey implements Comparable<StoredKey> {
       return new StoredKey(joined, EMPTY, EMPTY);
     }
     byte[] bytes = Arrays.copyOfRange(joined, PREFIX_BYTES, joined.length);
-    return new StoredKey(Arrays.copyOf(joined, PREFIX_BYTES), bytes, hash(bytes));
+    byte[] digest = Arrays.copyOf(Bytes.wrap(bytes).sha256().array(), DIGEST_BYTES);
+    return new StoredKey(Arrays.copyOf(joined, PREFIX_BYTES), bytes, digest);
   }
 
   /** Returns the indexed prefix. */
@@ -50,14 +49,6 @@ public final class StoredKey implements Comparable<StoredKey> {
   /** Returns the first 16 bytes of the tail's SHA-256 hash, or no bytes if the tail is empty. */
   public byte[] digest() {
     return digest;
-  }
-
-  private static byte[] hash(byte[] bytes) {
-    try {
-      return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(bytes), DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   /** Reassembles a joined key from its columns. */

@@ -10,8 +10,6 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.drop.DropAttempt;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,16 +194,8 @@ final class TableDdl {
 
   /** Records the cluster ID unless one is stored, and returns the stored ID. */
   static String join(Session session, String cluster) throws SQLException {
-    try (PreparedStatement insert =
-        session.prepare("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING")) {
-      insert.setString(1, cluster);
-      insert.executeUpdate();
-    }
-    try (PreparedStatement select =
-            session.prepare("SELECT value FROM meta WHERE name = 'cluster'");
-        ResultSet rows = select.executeQuery()) {
-      rows.next();
-      return rows.getString(1);
-    }
+    session.update("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING", cluster);
+    String sql = "SELECT value FROM meta WHERE name = 'cluster'";
+    return session.find(sql, row -> row.getString(1)).orElseThrow();
   }
 }

@@ -10,9 +10,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.coordination.EpochMark;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 
@@ -76,17 +74,10 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Opens a database without an epoch mark. Tokens issued before a restore may then remain valid.
-   */
-  public static Database open(String instance, Address address, int connections)
-      throws DatabaseException {
-    return open(instance, address, connections, null);
-  }
-
-  /**
    * Connects to a database, migrates its schema, takes the membership lock and opens the pool.
    *
-   * @param mark the record, outside the database, of the highest epoch issued; may be null
+   * @param mark the record, outside the database, of the highest epoch issued. If it is null,
+   *     tokens issued before a restore may remain valid.
    * @throws DatabaseException if the database is unreachable or unusable
    */
   public static Database open(String instance, Address address, int connections, EpochMark mark)
@@ -120,7 +111,7 @@ public final class Database implements AutoCloseable {
   public static boolean isInitialized(String instance, Address address) throws DatabaseException {
     try (Connection connection = new ConnectionFactory(instance, address).openStateless()) {
       String table = address.schema() + ".migrations";
-      return queryText(connection, "SELECT to_regclass('" + table + "')") != null;
+      return Sql.queryText(connection, "SELECT to_regclass('" + table + "')") != null;
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
@@ -140,7 +131,7 @@ public final class Database implements AutoCloseable {
           false,
           null);
     }
-    String encoding = queryText(connection, "SHOW server_encoding");
+    String encoding = Sql.queryText(connection, "SHOW server_encoding");
     if (!encoding.equals("UTF8")) {
       throw new DatabaseException(
           "The "
@@ -152,14 +143,6 @@ public final class Database implements AutoCloseable {
           null);
     }
     DatabaseIdentity.requirePrimary(connection, address);
-  }
-
-  private static String queryText(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      rows.next();
-      return rows.getString(1);
-    }
   }
 
   /**

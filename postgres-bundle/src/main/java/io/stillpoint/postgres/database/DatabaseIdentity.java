@@ -41,11 +41,7 @@ final class DatabaseIdentity {
   }
 
   static String of(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(SELECT)) {
-      row.next();
-      return row.getString(1);
-    }
+    return Sql.queryText(connection, SELECT);
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.stillpoint.postgres.database;
 
 import io.stillpoint.api.storage.Deadline;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
@@ -91,33 +89,19 @@ public final class DatabasePairing {
   }
 
   private static boolean isEmpty(Session session) throws SQLException {
-    try (PreparedStatement select =
-            session.prepare(
-                "SELECT NOT EXISTS (SELECT FROM meta) AND NOT EXISTS (SELECT FROM tables)"
-                    + " AND NOT EXISTS (SELECT FROM fence)");
-        ResultSet rows = select.executeQuery()) {
-      rows.next();
-      return rows.getBoolean(1);
-    }
+    return session.isTrue(
+        "SELECT NOT EXISTS (SELECT FROM meta) AND NOT EXISTS (SELECT FROM tables)"
+            + " AND NOT EXISTS (SELECT FROM fence)");
   }
 
   private static String putIfAbsent(Session session, String role, String pairId)
       throws SQLException {
-    try (PreparedStatement insert =
-        session.prepare("INSERT INTO meta VALUES (?, ?) ON CONFLICT DO NOTHING")) {
-      insert.setString(1, role);
-      insert.setString(2, pairId);
-      insert.executeUpdate();
-    }
+    session.update("INSERT INTO meta VALUES (?, ?) ON CONFLICT DO NOTHING", role, pairId);
     return value(session, role);
   }
 
   private static String value(Session session, String name) throws SQLException {
-    try (PreparedStatement select = session.prepare("SELECT value FROM meta WHERE name = ?")) {
-      select.setString(1, name);
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? rows.getString(1) : null;
-      }
-    }
+    String sql = "SELECT value FROM meta WHERE name = ?";
+    return session.find(sql, row -> row.getString(1), name).orElse(null);
   }
 }

@@ -92,11 +92,7 @@ public final class MembershipLock implements AutoCloseable {
 
   /** Returns whether more than one server holds the lock for the session's schema. */
   public static boolean hasOtherServers(Session session) throws SQLException {
-    try (PreparedStatement select = session.prepare(COUNT_SERVERS);
-        ResultSet row = select.executeQuery()) {
-      row.next();
-      return row.getInt(1) > 1;
-    }
+    return session.find(COUNT_SERVERS, row -> row.getInt(1)).orElseThrow() > 1;
   }
 
   /** Returns whether synchronous standbys were configured at the latest refresh. */
@@ -192,11 +188,7 @@ public final class MembershipLock implements AutoCloseable {
 
   /** Returns the OID of the relation that identifies the lock. Fails if the schema is missing. */
   private static String lockRelation(Connection session) throws SQLException {
-    try (Statement statement = session.createStatement();
-        ResultSet row = statement.executeQuery("SELECT 'recovery_epoch'::text::regclass::oid")) {
-      row.next();
-      return row.getString(1);
-    }
+    return Sql.queryText(session, "SELECT 'recovery_epoch'::text::regclass::oid");
   }
 
   private void disconnect() {

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collection;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.jdbc.PgConnection;
@@ -110,6 +111,16 @@ public final class Session implements SqlSession {
   /** Creates an array parameter with the given SQL element type. */
   public Array array(String elementType, Object[] elements) throws SQLException {
     return connection.createArrayOf(elementType, elements);
+  }
+
+  /** Creates a {@code text[]} parameter. */
+  public Array textArray(Collection<String> elements) throws SQLException {
+    return array("text", elements.toArray());
+  }
+
+  /** Runs a query for one Boolean. Returns false if there is no row or the value is NULL. */
+  public boolean isTrue(String sql, Object... parameters) throws SQLException {
+    return find(sql, row -> row.getBoolean(1), parameters).orElse(false);
   }
 
   /** Returns whether cancellation was requested because the call's deadline expired. */

@@ -1,9 +1,7 @@
 package io.stillpoint.postgres.database;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import org.postgresql.PGConnection;
 
 /**
@@ -60,10 +58,6 @@ final class SessionPooling {
 
   /** Returns the ID of the PostgreSQL process that serves the connection, even behind a pooler. */
   static int backendPid(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
-      row.next();
-      return row.getInt(1);
-    }
+    return Integer.parseInt(Sql.queryText(connection, "SELECT pg_backend_pid()::text"));
   }
 }

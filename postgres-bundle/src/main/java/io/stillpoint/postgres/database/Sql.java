@@ -2,7 +2,9 @@ package io.stillpoint.postgres.database;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,5 +45,14 @@ public final class Sql {
       statement.setObject(i + 1, parameters.get(i));
     }
     return statement;
+  }
+
+  /** Runs a query for one row without preparing it, and returns the first column, or null. */
+  static String queryText(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(sql)) {
+      rows.next();
+      return rows.getString(1);
+    }
   }
 }

@@ -5,8 +5,6 @@ import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
@@ -41,7 +39,7 @@ record SegmentIndex(Relation relation) {
 
   private void build(Session session) throws SQLException {
     String lock = "SELECT pg_try_advisory_lock(" + LOCK_CLASS + ", to_regclass(?)::oid::integer)";
-    if (isTrue(session, lock, relation.name()) && !isComplete(session)) {
+    if (session.isTrue(lock, relation.name()) && !isComplete(session)) {
       // A limit that suits the role's requests would fail every build of a large table.
       session.execute("SET statement_timeout = 0; SET lock_timeout = 0");
       // An interrupted build leaves an invalid index.
@@ -56,17 +54,8 @@ record SegmentIndex(Relation relation) {
   }
 
   boolean isComplete(Session session) throws SQLException {
-    return isTrue(
-        session, "SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass(?)", name());
-  }
-
-  private static boolean isTrue(Session session, String sql, String name) throws SQLException {
-    try (PreparedStatement select = session.prepare(sql)) {
-      select.setString(1, name);
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() && rows.getBoolean(1);
-      }
-    }
+    return session.isTrue(
+        "SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass(?)", name());
   }
 
   /**

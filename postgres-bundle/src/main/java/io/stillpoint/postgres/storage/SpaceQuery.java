@@ -125,20 +125,15 @@ public final class SpaceQuery {
    * valid unique B-tree index must start with {@code p} (PG-9).
    */
   public boolean isKeyOrdered(Session session) throws SQLException {
-    try (PreparedStatement select =
-        session.prepare(
-            "SELECT (SELECT count(*) = 2 FROM pg_attribute a WHERE a.attrelid = r.oid"
-                + " AND a.attname IN ('p', 't') AND a.atttypid = 'bytea'::regtype)"
-                + " AND EXISTS (SELECT FROM pg_index i JOIN pg_attribute a"
-                + " ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]"
-                + " JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am m ON m.oid = c.relam"
-                + " WHERE i.indrelid = r.oid AND i.indisunique AND i.indisvalid"
-                + " AND i.indpred IS NULL AND a.attname = 'p' AND m.amname = 'btree')"
-                + " FROM (SELECT to_regclass(?)::oid AS oid) r")) {
-      select.setString(1, relation.name());
-      try (ResultSet rows = select.executeQuery()) {
-        return rows.next() && rows.getBoolean(1);
-      }
-    }
+    return session.isTrue(
+        "SELECT (SELECT count(*) = 2 FROM pg_attribute a WHERE a.attrelid = r.oid"
+            + " AND a.attname IN ('p', 't') AND a.atttypid = 'bytea'::regtype)"
+            + " AND EXISTS (SELECT FROM pg_index i JOIN pg_attribute a"
+            + " ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]"
+            + " JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am m ON m.oid = c.relam"
+            + " WHERE i.indrelid = r.oid AND i.indisunique AND i.indisvalid"
+            + " AND i.indpred IS NULL AND a.attname = 'p' AND m.amname = 'btree')"
+            + " FROM (SELECT to_regclass(?)::oid AS oid) r",
+        relation.name());
   }
 }

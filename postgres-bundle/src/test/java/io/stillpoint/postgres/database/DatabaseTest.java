@@ -39,7 +39,7 @@ class DatabaseTest {
   @BeforeEach
   void open() throws DatabaseException {
     name = TestServer.createDatabase();
-    database = Database.open("test", TestServer.address(name), 2);
+    database = Database.open("test", TestServer.address(name), 2, null);
     database.write(
         session -> {
           session.execute("CREATE TABLE numbers (n integer PRIMARY KEY)");
@@ -239,7 +239,7 @@ class DatabaseTest {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
-      try (Database replicated = Database.open("test", server.address("postgres"), 2)) {
+      try (Database replicated = Database.open("test", server.address("postgres"), 2, null)) {
         statement.execute("CREATE TABLE stillpoint.numbers (n integer PRIMARY KEY)");
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
@@ -274,7 +274,7 @@ class DatabaseTest {
   @Tag("RT-4")
   void releasesConnectionWhenRollbackHangs() throws Exception {
     try (FaultProxy proxy = new FaultProxy();
-        Database proxied = Database.open("test", TestServer.address(proxy.port(), name), 1)) {
+        Database proxied = Database.open("test", TestServer.address(proxy.port(), name), 1, null)) {
       PinnedConnection held = proxied.pin(defaultDeadline());
       held.session().begin();
       assertEquals(1, queryInt(held.session(), "SELECT 1"));

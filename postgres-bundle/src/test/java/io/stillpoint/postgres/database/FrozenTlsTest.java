@@ -51,7 +51,7 @@ class FrozenTlsTest {
               base.schema(),
               "require",
               "");
-      try (Database database = Database.open("test", address, 1)) {
+      try (Database database = Database.open("test", address, 1, null)) {
         try {
           Throwable failure =
               CompletableFuture.runAsync(() -> send(database, 32 << 20, 3), threads)

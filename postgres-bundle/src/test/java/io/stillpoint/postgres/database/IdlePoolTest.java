@@ -26,7 +26,7 @@ class IdlePoolTest {
   void closesUnusedConnections() throws Exception {
     String name = TestServer.createDatabase();
     Deadline deadline = Deadline.after(Duration.ofSeconds(90));
-    try (Database database = Database.open("test", TestServer.address(name), POOL_SIZE);
+    try (Database database = Database.open("test", TestServer.address(name), POOL_SIZE, null);
         Connection observer = TestServer.connect("postgres")) {
       List<PinnedConnection> borrowed =
           Stream.generate(() -> database.pin(deadline)).limit(POOL_SIZE).toList();

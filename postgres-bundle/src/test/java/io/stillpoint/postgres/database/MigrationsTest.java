@@ -37,7 +37,8 @@ class MigrationsTest {
   }
 
   private DatabaseException openFailure(Address address) {
-    return assertThrows(DatabaseException.class, () -> Database.open("test", address, 2).close());
+    return assertThrows(
+        DatabaseException.class, () -> Database.open("test", address, 2, null).close());
   }
 
   private static Address with(Address address, String database, String user, String schema) {
@@ -70,7 +71,7 @@ class MigrationsTest {
         opened.add(
             pool.submit(
                 () -> {
-                  Database.open("test", TestServer.address(name), 2).close();
+                  Database.open("test", TestServer.address(name), 2, null).close();
                   return null;
                 }));
       }
@@ -86,14 +87,14 @@ class MigrationsTest {
   @Test
   void supportsSeveralInstancesInSeparateSchemas() throws Exception {
     Address address = TestServer.address(name);
-    Database.open("one", address, 2).close();
-    Database.open("two", with(address, name, "postgres", "other"), 2).close();
+    Database.open("one", address, 2, null).close();
+    Database.open("two", with(address, name, "postgres", "other"), 2, null).close();
     assertEquals(Migrations.latestVersion(), versions("other"));
   }
 
   @Test
   void rejectsNewerSchemaVersion() throws Exception {
-    Database.open("test", TestServer.address(name), 2).close();
+    Database.open("test", TestServer.address(name), 2, null).close();
     TestServer.execute(
         name,
         "INSERT INTO stillpoint.migrations VALUES ("

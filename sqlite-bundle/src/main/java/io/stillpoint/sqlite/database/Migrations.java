@@ -1,9 +1,7 @@
 package io.stillpoint.sqlite.database;
 
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -181,21 +179,6 @@ public final class Migrations {
   }
 
   private static void record(Connection connection, int version) throws SQLException {
-    PreparedStatement insert =
-        connection.prepare("INSERT INTO migrations VALUES (?, datetime('now'))");
-    insert.setInt(1, version);
-    insert.executeUpdate();
-  }
-
-  /** Returns the applied versions in ascending order. */
-  static List<Integer> applied(Connection connection) throws SQLException {
-    List<Integer> versions = new ArrayList<>();
-    try (ResultSet rows =
-        connection.prepare("SELECT version FROM migrations ORDER BY version").executeQuery()) {
-      while (rows.next()) {
-        versions.add(rows.getInt(1));
-      }
-    }
-    return versions;
+    connection.update("INSERT INTO migrations VALUES (?, datetime('now'))", version);
   }
 }

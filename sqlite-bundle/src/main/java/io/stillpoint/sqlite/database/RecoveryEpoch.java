@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.UUID;
 
@@ -64,11 +63,9 @@ final class RecoveryEpoch {
     } catch (IOException e) {
       throw new DatabaseException(e.getMessage(), e instanceof StreamCorruptedException, e);
     }
-    PreparedStatement update =
-        connection.prepare(
-            "INSERT OR REPLACE INTO recovery_epoch (one, number, incarnation) VALUES (1, ?, ?)");
-    update.setLong(1, next);
-    update.setString(2, UUID.randomUUID().toString());
-    update.executeUpdate();
+    connection.update(
+        "INSERT OR REPLACE INTO recovery_epoch (one, number, incarnation) VALUES (1, ?, ?)",
+        next,
+        UUID.randomUUID().toString());
   }
 }

@@ -10,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 
 /**
@@ -78,34 +79,21 @@ record PageQuery(String table, Relation relation, PageOrder order) {
    * Without one, reading in key order would sort the relation for every page (SNAP-5).
    */
   static boolean isKeyOrdered(Connection connection, Relation relation) throws SQLException {
-    boolean indexed = false;
-    PreparedStatement indexes =
-        connection.prepare(
-            "SELECT count(*), min(c.name = 'k' AND c.coll = 'BINARY' AND NOT c.\"desc\")"
-                + " FROM pragma_index_list(?) i, pragma_index_xinfo(i.name) c"
-                + " WHERE i.\"unique\" AND NOT i.partial AND c.key GROUP BY i.name");
-    indexes.setString(1, relation.name());
-    try (ResultSet rows = indexes.executeQuery()) {
-      while (rows.next()) {
-        indexed |= rows.getInt(1) == 1 && rows.getInt(2) == 1;
-      }
-    }
-    return indexed && !needsSort(connection, relation);
+    String sql =
+        "SELECT count(*), min(c.name = 'k' AND c.coll = 'BINARY' AND NOT c.\"desc\")"
+            + " FROM pragma_index_list(?) i, pragma_index_xinfo(i.name) c"
+            + " WHERE i.\"unique\" AND NOT i.partial AND c.key GROUP BY i.name";
+    List<Boolean> usable =
+        connection.list(
+            sql, index -> index.getInt(1) == 1 && index.getInt(2) == 1, relation.name());
+    return usable.contains(true) && !needsSort(connection, relation);
   }
 
   private static boolean needsSort(Connection connection, Relation relation) throws SQLException {
-    PreparedStatement plan =
-        connection.prepare(
-            "EXPLAIN QUERY PLAN SELECT rowid, k, w, v FROM "
-                + relation.name()
-                + " WHERE k > x'00' ORDER BY k LIMIT 1");
-    try (ResultSet rows = plan.executeQuery()) {
-      while (rows.next()) {
-        if (rows.getString(4).contains("TEMP B-TREE")) {
-          return true;
-        }
-      }
-    }
-    return false;
+    String sql =
+        "EXPLAIN QUERY PLAN SELECT rowid, k, w, v FROM "
+            + relation.name()
+            + " WHERE k > x'00' ORDER BY k LIMIT 1";
+    return connection.list(sql, step -> step.getString(4).contains("TEMP B-TREE")).contains(true);
   }
 }

@@ -4,8 +4,6 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,12 +32,7 @@ final class Catalog implements Database.TransactionListener {
 
   private static Map<TableId, TableRow> readRows(Connection connection) throws SQLException {
     Map<TableId, TableRow> rows = new HashMap<>();
-    try (ResultSet result = connection.prepare(TableRow.SELECT).executeQuery()) {
-      while (result.next()) {
-        TableRow row = TableRow.of(result);
-        rows.put(row.table().id(), row);
-      }
-    }
+    connection.list(TableRow.SELECT, TableRow::of).forEach(row -> rows.put(row.table().id(), row));
     return rows;
   }
 
@@ -69,22 +62,20 @@ final class Catalog implements Database.TransactionListener {
 
   /** Adds a table. Writer thread only. */
   TableRow insert(Connection connection, StoredTable table) throws SQLException {
-    PreparedStatement insert =
-        connection.prepare(
-            "INSERT INTO tables (id, account, name, revision, state, spaces, document)"
-                + " VALUES (?, ?, ?, ?, ?, ?, ?) RETURNING number");
-    insert.setString(1, table.id().toString());
-    insert.setString(2, table.account());
-    insert.setString(3, table.name());
-    insert.setLong(4, table.revision());
-    insert.setString(5, table.state().name());
-    insert.setString(6, formatSpaces(table.spaces()));
-    insert.setBytes(7, table.document().array());
-    long number;
-    try (ResultSet result = insert.executeQuery()) {
-      result.next();
-      number = result.getLong(1);
-    }
+    long number =
+        connection
+            .find(
+                "INSERT INTO tables (id, account, name, revision, state, spaces, document)"
+                    + " VALUES (?, ?, ?, ?, ?, ?, ?) RETURNING number",
+                result -> result.getLong(1),
+                table.id().toString(),
+                table.account(),
+                table.name(),
+                table.revision(),
+                table.state().name(),
+                formatSpaces(table.spaces()),
+                table.document())
+            .orElseThrow();
     TableRow row = new TableRow(number, table);
     working.put(table.id(), row);
     changed = true;
@@ -93,15 +84,13 @@ final class Catalog implements Database.TransactionListener {
 
   /** Replaces a table's row. Writer thread only. */
   TableRow update(Connection connection, TableRow row, StoredTable table) throws SQLException {
-    PreparedStatement update =
-        connection.prepare(
-            "UPDATE tables SET revision = ?, state = ?, spaces = ?, document = ? WHERE number = ?");
-    update.setLong(1, table.revision());
-    update.setString(2, table.state().name());
-    update.setString(3, formatSpaces(table.spaces()));
-    update.setBytes(4, table.document().array());
-    update.setLong(5, row.number());
-    update.executeUpdate();
+    connection.update(
+        "UPDATE tables SET revision = ?, state = ?, spaces = ?, document = ? WHERE number = ?",
+        table.revision(),
+        table.state().name(),
+        formatSpaces(table.spaces()),
+        table.document(),
+        row.number());
     TableRow updated = new TableRow(row.number(), table);
     working.put(table.id(), updated);
     changed = true;
@@ -110,9 +99,7 @@ final class Catalog implements Database.TransactionListener {
 
   /** Removes a table's row. Writer thread only. */
   void remove(Connection connection, TableRow row) throws SQLException {
-    PreparedStatement delete = connection.prepare("DELETE FROM tables WHERE number = ?");
-    delete.setLong(1, row.number());
-    delete.executeUpdate();
+    connection.update("DELETE FROM tables WHERE number = ?", row.number());
     working.remove(row.table().id());
     changed = true;
   }

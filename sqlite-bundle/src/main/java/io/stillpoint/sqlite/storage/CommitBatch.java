@@ -101,16 +101,8 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
   }
 
   private Entry read(Connection connection, Change change) throws SQLException {
-    TableRow row = catalog.current(change.table());
-    Relation relation = row.relation(change.space());
-    PreparedStatement select = connection.prepare(relation.selectSql());
-    select.setBytes(1, relation.key(change.key()));
-    try (ResultSet rows = select.executeQuery()) {
-      return rows.next()
-          ? new Entry(
-              change.key(), WriteId.of(rows.getBytes(1)), Rows.value(rows, 2, row.table().name()))
-          : null;
-    }
+    return PointReads.readEntry(
+        connection, catalog.current(change.table()), change.space(), change.key());
   }
 
   private void write(Connection connection, Change change) throws SQLException {
@@ -124,11 +116,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
     }
     switch (change.kind()) {
       case PUT -> Rows.put(connection, relation, change.key(), batch.writeId(), change.value());
-      case DELETE -> {
-        PreparedStatement delete = connection.prepare(relation.deleteSql());
-        delete.setBytes(1, relation.key(change.key()));
-        delete.executeUpdate();
-      }
+      case DELETE -> connection.update(relation.deleteSql(), relation.key(change.key()));
       case CHECK -> {}
     }
   }

@@ -100,21 +100,21 @@ final class PointReads {
         () -> {
           List<Entry> entries = new ArrayList<>(keys.size());
           for (ReadKey key : keys) {
-            entries.add(readEntry(connection, rows.get(key.table()), key));
+            entries.add(readEntry(connection, rows.get(key.table()), key.space(), key.key()));
           }
           return entries;
         });
   }
 
-  private static Entry readEntry(Connection connection, TableRow row, ReadKey key)
+  /** Returns an entry as the open transaction sees it, or null. */
+  static Entry readEntry(Connection connection, TableRow row, int space, EntryKey key)
       throws SQLException {
-    Relation relation = row.relation(key.space());
+    Relation relation = row.relation(space);
     PreparedStatement select = connection.prepare(relation.selectSql());
-    select.setBytes(1, relation.key(key.key()));
+    select.setBytes(1, relation.key(key));
     try (ResultSet rows = select.executeQuery()) {
       return rows.next()
-          ? new Entry(
-              key.key(), WriteId.of(rows.getBytes(1)), Rows.value(rows, 2, row.table().name()))
+          ? new Entry(key, WriteId.of(rows.getBytes(1)), Rows.value(rows, 2, row.table().name()))
           : null;
     }
   }

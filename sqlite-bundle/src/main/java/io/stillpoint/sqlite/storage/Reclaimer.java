@@ -6,7 +6,6 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.support.concurrent.Threads;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -119,38 +118,24 @@ final class Reclaimer {
       relation = rows.getString(1);
       tableNumber = rows.getLong(2);
     }
-    PreparedStatement delete =
-        connection.prepare(
-            "DELETE FROM "
-                + relation
-                + " WHERE rowid IN (SELECT rowid FROM "
-                + relation
-                + " LIMIT ?)");
-    delete.setInt(1, batchSize.rows());
+    String delete =
+        "DELETE FROM %1$s WHERE rowid IN (SELECT rowid FROM %1$s LIMIT ?)".formatted(relation);
     long start = System.nanoTime();
-    int deleted = delete.executeUpdate();
+    int deleted = connection.update(delete, batchSize.rows());
     batchSize.recordDuration(System.nanoTime() - start);
     if (deleted == 0) {
       connection.executeOnce("DROP TABLE " + relation);
       new SegmentIndex(relation).drop(connection);
       batchSize.reset();
-      PreparedStatement done = connection.prepare("DELETE FROM reclaim WHERE relation = ?");
-      done.setString(1, relation);
-      done.executeUpdate();
+      connection.update("DELETE FROM reclaim WHERE relation = ?", relation);
       removeIfLast(connection, tableNumber);
     }
     return true;
   }
 
   private void removeIfLast(Connection connection, long tableNumber) throws SQLException {
-    PreparedStatement remaining =
-        connection.prepare("SELECT count(*) FROM reclaim WHERE table_number = ?");
-    remaining.setLong(1, tableNumber);
-    try (ResultSet rows = remaining.executeQuery()) {
-      rows.next();
-      if (rows.getInt(1) > 0) {
-        return;
-      }
+    if (connection.exists("SELECT 1 FROM reclaim WHERE table_number = ? LIMIT 1", tableNumber)) {
+      return;
     }
     for (TableRow row : catalog.committed().values()) {
       if (row.number() == tableNumber && row.table().state() == TableState.DELETING) {

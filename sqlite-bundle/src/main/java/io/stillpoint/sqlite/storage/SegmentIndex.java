@@ -5,8 +5,6 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -65,9 +63,7 @@ record SegmentIndex(String relation) {
   }
 
   private int update(Connection connection, String template, int rows) throws SQLException {
-    PreparedStatement statement = connection.prepare(sql(template));
-    statement.setInt(1, rows);
-    return statement.executeUpdate();
+    return connection.update(sql(template), rows);
   }
 
   /** An update needs no trigger, because the hash depends only on the key. */
@@ -87,17 +83,11 @@ record SegmentIndex(String relation) {
   }
 
   private boolean exists(Connection connection) throws SQLException {
-    return hasRow(connection, "SELECT 1 FROM pragma_table_info('{index}')");
+    return connection.exists(sql("SELECT 1 FROM pragma_table_info('{index}') LIMIT 1"));
   }
 
   boolean isComplete(Connection connection) throws SQLException {
-    return exists(connection) && !hasRow(connection, "SELECT 1 FROM {index} WHERE bucket = 0");
-  }
-
-  private boolean hasRow(Connection connection, String template) throws SQLException {
-    try (ResultSet rows = connection.prepare(sql(template)).executeQuery()) {
-      return rows.next();
-    }
+    return exists(connection) && !connection.exists(sql("SELECT 1 FROM {index} WHERE bucket = 0"));
   }
 
   /**

@@ -25,8 +25,6 @@ import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.WriteOutcome;
 import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.segment.SegmentIndexer;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,15 +118,9 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   }
 
   private static String join(Connection connection, String cluster) throws SQLException {
-    PreparedStatement insert =
-        connection.prepare("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING");
-    insert.setString(1, cluster);
-    insert.executeUpdate();
-    try (ResultSet rows =
-        connection.prepare("SELECT value FROM meta WHERE name = 'cluster'").executeQuery()) {
-      rows.next();
-      return rows.getString(1);
-    }
+    connection.update("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING", cluster);
+    String sql = "SELECT value FROM meta WHERE name = 'cluster'";
+    return connection.find(sql, row -> row.getString(1)).orElseThrow();
   }
 
   @Override

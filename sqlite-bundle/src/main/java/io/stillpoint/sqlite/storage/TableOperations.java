@@ -11,10 +11,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -56,19 +54,10 @@ final class TableOperations {
       return Result.rejected(new TableInUseException("Table already exists: " + table.name()));
     }
     TableRow row = catalog.insert(connection, StoredTable.created(table));
-    for (Relation relation : relations(row, row.table().spaces())) {
+    for (Relation relation : row.relations()) {
       connection.executeOnce(relation.createSql());
     }
     return Result.of(row.table());
-  }
-
-  /** Returns the distinct relations of the given spaces, which need not exist yet. */
-  private static Set<Relation> relations(TableRow row, Set<Integer> spaces) {
-    Set<Relation> relations = new LinkedHashSet<>();
-    for (int space : spaces) {
-      relations.add(new Relation(row.relationOf(space).name(), Relation.NO_PREFIX));
-    }
-    return relations;
   }
 
   Result<StoredTable> alter(
@@ -85,7 +74,7 @@ final class TableOperations {
       return Result.rejected(e);
     }
     Set<Relation> before = row.relations();
-    Set<Relation> after = relations(row, altered.spaces());
+    Set<Relation> after = new TableRow(row.number(), altered).relations();
     for (Relation relation : after) {
       if (!before.contains(relation)) {
         connection.executeOnce(relation.createSql());
@@ -159,9 +148,6 @@ final class TableOperations {
 
   private static void scheduleReclaim(Connection connection, TableRow row, Relation relation)
       throws SQLException {
-    PreparedStatement insert = connection.prepare("INSERT INTO reclaim VALUES (?, ?)");
-    insert.setString(1, relation.name());
-    insert.setLong(2, row.number());
-    insert.executeUpdate();
+    connection.update("INSERT INTO reclaim VALUES (?, ?)", relation.name(), row.number());
   }
 }

@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.sqlite.database.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -38,12 +37,8 @@ public record TableRow(long number, StoredTable table) {
   /** Reads a table's row from the database by name. Returns null if there is none. */
   public static TableRow find(Connection connection, String account, String name)
       throws SQLException {
-    PreparedStatement select = connection.prepare(SELECT + " WHERE account = ? AND name = ?");
-    select.setString(1, account);
-    select.setString(2, name);
-    try (ResultSet rows = select.executeQuery()) {
-      return rows.next() ? of(rows) : null;
-    }
+    String sql = SELECT + " WHERE account = ? AND name = ?";
+    return connection.find(sql, TableRow::of, account, name).orElse(null);
   }
 
   /** Maps a result row of {@link #SELECT}. */

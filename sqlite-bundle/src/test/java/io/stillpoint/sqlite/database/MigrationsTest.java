@@ -70,7 +70,7 @@ class MigrationsTest {
       runner.get();
     }
     Connection connection = open();
-    assertEquals(List.of(1, 2, 3), Migrations.applied(connection));
+    assertEquals(List.of(1, 2, 3), applied(connection));
     assertEquals(1, connection.queryLong("SELECT count(*) FROM a"));
   }
 
@@ -122,10 +122,10 @@ class MigrationsTest {
     Migration broken =
         new Migration(2, List.of("CREATE TABLE b (x)", "INSERT INTO none VALUES (1)"));
     assertThrows(SQLException.class, () -> Migrations.apply(connection, "t", List.of(ONE, broken)));
-    assertEquals(List.of(1), Migrations.applied(connection));
+    assertEquals(List.of(1), applied(connection));
     assertEquals(0, connection.queryLong("SELECT count(*) FROM sqlite_schema WHERE name = 'b'"));
     Migrations.apply(connection, "t", List.of(ONE, TWO));
-    assertEquals(List.of(1, 2), Migrations.applied(connection));
+    assertEquals(List.of(1, 2), applied(connection));
   }
 
   /** SQLite cannot add a constraint to a table, so this creates, copies, drops and renames. */
@@ -144,7 +144,7 @@ class MigrationsTest {
   void addsConstraintByRebuildingReferencedTable() throws Exception {
     Connection connection = open();
     Migrations.apply(connection, "t", List.of(PARENT_AND_CHILD, rebuildParent("true")));
-    assertEquals(List.of(1, 2), Migrations.applied(connection));
+    assertEquals(List.of(1, 2), applied(connection));
     // With foreign keys enforced, dropping the old table would have deleted the child.
     assertEquals(20, connection.queryLong("SELECT size FROM child JOIN parent ON id = parent_id"));
     assertEquals(1, connection.queryLong("SELECT count(*) FROM pragma_index_list('parent')"));
@@ -159,7 +159,7 @@ class MigrationsTest {
     SQLException failure =
         assertThrows(SQLException.class, () -> Migrations.apply(connection, "t", migrations));
     assertEquals("Migration 2 would break a foreign key of table child.", failure.getMessage());
-    assertEquals(List.of(1), Migrations.applied(connection));
+    assertEquals(List.of(1), applied(connection));
     assertEquals(2, connection.queryLong("SELECT count(*) FROM parent"));
   }
 
@@ -168,7 +168,7 @@ class MigrationsTest {
     Connection connection = open();
     Migrations.apply(connection, "t", List.of(ONE));
     Migrations.apply(connection, "t", List.of(ONE, TWO));
-    assertEquals(List.of(1, 2), Migrations.applied(connection));
+    assertEquals(List.of(1, 2), applied(connection));
   }
 
   @Test
@@ -183,6 +183,10 @@ class MigrationsTest {
         "t.db has format 3; this version of Stillpoint reads up to format 2:"
             + " start the newer version that wrote it.",
         refused.getMessage());
-    assertEquals(List.of(1, 2, 3), Migrations.applied(connection));
+    assertEquals(List.of(1, 2, 3), applied(connection));
+  }
+
+  private static List<Integer> applied(Connection connection) throws SQLException {
+    return connection.list("SELECT version FROM migrations ORDER BY version", row -> row.getInt(1));
   }
 }

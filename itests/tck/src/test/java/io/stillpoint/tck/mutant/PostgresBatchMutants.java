@@ -163,10 +163,7 @@ final class PostgresBatchMutants {
                 "RowStatements.MATCHES + \" RETURNING e.w\"",
                 "\"e.p = k.p AND e.w <> k.x RETURNING e.w\""),
         Mutant.ofPostgres("keys with the same prefix collide", LONG, "PG-10/unique")
-            .edit(
-                "catalog/StoredKey.java",
-                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(bytes), DIGEST_BYTES)",
-                "Arrays.copyOf(MessageDigest.getInstance(\"SHA-256\").digest(EMPTY), DIGEST_BYTES)"),
+            .edit("catalog/StoredKey.java", "Bytes.wrap(bytes).sha256()", "Bytes.EMPTY.sha256()"),
         Mutant.ofPostgres(
                 "scope allows two active intents",
                 CONTRACT + "IntentRows#allowsOneActiveIntentPerScope",

@@ -163,6 +163,9 @@ final class PostgresDropMutants {
                 "reclaim does not reserve the table ID",
                 SEPARATE_ORPHANS + "creationDuringReclaimKeepsDataOrFails",
                 "DROP-11/id")
-            .edit("catalog/Orphans.java", "return insert.executeUpdate() == 1;", "return true;"));
+            .edit(
+                "catalog/Orphans.java",
+                "return session.update(sql, table.value(), table.toString(), Catalog.CREATING) == 1;",
+                "return true;"));
   }
 }

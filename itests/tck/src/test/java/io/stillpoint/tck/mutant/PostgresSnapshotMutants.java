@@ -120,7 +120,10 @@ final class PostgresSnapshotMutants {
                 "reader check never finds a reader",
                 DELETE + "staysDeletingUntilSnapshotEnds",
                 "DROP-1/at-once")
-            .edit("catalog/BlockingSession.java", "return rows.getBoolean(1);", "return false;"),
+            .edit(
+                "catalog/BlockingSession.java",
+                "session.isTrue(sql, session.textArray(relations))",
+                "false"),
         Mutant.ofPostgres(
                 "each relation gets its own lock budget",
                 WAITS + "sharesOneLockBudgetAcrossRelations",
