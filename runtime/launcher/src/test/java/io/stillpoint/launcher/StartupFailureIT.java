@@ -218,6 +218,9 @@ class StartupFailureIT {
     assertEquals(0, stillpoint.start("stop", "--data", "d").awaitExit());
     Path data = folder.toRealPath().resolve("d");
     Files.writeString(data.resolve("deploy/a.jar"), "");
+    for (String open : List.of("etc", "deploy")) {
+      Files.setAttribute(data.resolve(open), "unix:mode", 0755);
+    }
 
     for (String shared : List.of("", "etc", "deploy", "etc/stillpoint.cfg", "deploy/a.jar")) {
       Path path = data.resolve(shared);

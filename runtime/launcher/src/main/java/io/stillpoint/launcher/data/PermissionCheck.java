@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 final class PermissionCheck {
   private static final int GROUP_WRITE = 0020;
   private static final int OTHERS_WRITE = 0002;
+  private static final int GROUP_OR_OTHERS_ENTER = 0011;
   private static final int STICKY = 01000;
   private static final int SET_GROUP_ID = 02000;
 
@@ -81,7 +82,7 @@ final class PermissionCheck {
   private void check(Path path) throws IOException, LaunchException {
     int mode = mode(path);
     boolean trustedGroup = sharedWithGroup && id(path, "gid") == id(root, "gid");
-    int forbidden = trustedGroup ? OTHERS_WRITE : GROUP_WRITE | OTHERS_WRITE;
+    int forbidden = trustedGroup || isOutOfReach(path) ? OTHERS_WRITE : GROUP_WRITE | OTHERS_WRITE;
     if ((mode & forbidden) != 0 && !ProcessAccess.isMountedReadOnly(path)) {
       throw unsafe(
           path
@@ -102,6 +103,16 @@ final class PermissionCheck {
               + " "
               + path);
     }
+  }
+
+  /**
+   * Returns whether this is a file whose only name is in a folder that only its owner can enter.
+   * Its group's permissions then have no effect, and a umask of 002 grants them to every new file.
+   */
+  private static boolean isOutOfReach(Path path) throws IOException {
+    return Files.isRegularFile(path)
+        && Files.getAttribute(path, "unix:nlink").equals(1)
+        && (mode(path.toRealPath().resolveSibling(".")) & GROUP_OR_OTHERS_ENTER) == 0;
   }
 
   private static long id(Path path, String kind) throws IOException {

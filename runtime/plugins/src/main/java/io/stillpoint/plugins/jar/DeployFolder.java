@@ -79,7 +79,9 @@ public record DeployFolder(Path path) {
       }
       Set<PosixFilePermission> modes =
           Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS);
-      if ((modes.contains(PosixFilePermission.GROUP_WRITE) && !groupCanReplace(file))
+      if ((modes.contains(PosixFilePermission.GROUP_WRITE)
+              && !groupCanReplace(file)
+              && !isOutOfReach(file))
           || modes.contains(PosixFilePermission.OTHERS_WRITE)) {
         throw new RejectedJarException(
             file + " is writable by other users, who could change it. Run: chmod go-w " + file);
@@ -87,6 +89,14 @@ public record DeployFolder(Path path) {
     } catch (IOException e) {
       throw new RejectedJarException(file + " cannot be inspected: " + e.getMessage() + ".");
     }
+  }
+
+  /** Returns whether the file has no other name, and only the folder's owner can enter it. */
+  private boolean isOutOfReach(Path file) throws IOException {
+    Set<PosixFilePermission> modes = Files.getPosixFilePermissions(path);
+    return !modes.contains(PosixFilePermission.GROUP_EXECUTE)
+        && !modes.contains(PosixFilePermission.OTHERS_EXECUTE)
+        && Files.getAttribute(file, "unix:nlink").equals(1);
   }
 
   /** Returns whether the file's group may write to the folder, which the launcher has approved. */
