@@ -22,10 +22,22 @@
       <outputDirectory/>
       <includes>
         <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>LICENSE</include>
         <include>README.md</include>
         <include>SECURITY.md</include>
         <include>docs/**</include>
+        <!-- By name, since running an example leaves files behind. Cities and the tour need a checkout. -->
+        <include>examples/*/README.md</include>
+        <include>examples/compose/compose.yaml</include>
+        <include>examples/disaster-recovery/helpers.sh</include>
+        <include>examples/kcl/Replicator.java</include>
+        <include>examples/kcl/pom.xml</include>
+        <include>examples/kubernetes/*.yaml</include>
+        <include>examples/kubernetes/etc/*.cfg</include>
+        <include>examples/opentofu/main.tf</include>
+        <include>examples/testcontainers/pom.xml</include>
+        <include>examples/testcontainers/src/*.java</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -35,6 +47,8 @@
       <outputDirectory/>
       <includes>
         <include>bin/stillpoint</include>
+        <include>examples/disaster-recovery/run</include>
+        <include>examples/kcl/run</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
