@@ -74,10 +74,10 @@ final class ConnectionLeases implements AutoCloseable {
       } catch (SQLException e) {
         // The pool has discarded the connection. This does not affect the call's outcome.
       } catch (RuntimeException e) {
-        if (abortReason == null) {
+        if (abortReason == null && !call.isKilled()) {
           throw e;
         }
-        // The pool was closed concurrently and has already removed the connection.
+        // The pool has evicted the connection or was closed, and then fails to reset it.
       } finally {
         free.release();
       }
