@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClients;
 import io.stillpoint.api.storage.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -36,18 +38,24 @@ public final class MongoProcess implements AutoCloseable {
 
   private final Path folder;
   private final int port;
+
+  /** Holds the UDP port, so that no other test picks the number while the server is down. */
+  private final DatagramSocket reservation;
+
   private final List<String> command = new ArrayList<>(List.of("sh", "-c", SUPERVISOR, "sh"));
   private final MongoClient client;
   private Process supervisor;
 
   private MongoProcess(Path executable, List<String> options) {
     // The kernel could give a port of the ephemeral range to another socket during a restart.
-    port =
+    reservation =
         ThreadLocalRandom.current()
             .ints(100, 30_000, 32_768)
-            .filter(MongoProcess::isFree)
+            .boxed()
+            .flatMap(candidate -> reserve(candidate).stream())
             .findFirst()
             .orElseThrow();
+    port = reservation.getLocalPort();
     try {
       folder =
           Files.createTempDirectory(
@@ -71,11 +79,11 @@ public final class MongoProcess implements AutoCloseable {
     start();
   }
 
-  private static boolean isFree(int port) {
+  private static Optional<DatagramSocket> reserve(int port) {
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
+      return Optional.of(new DatagramSocket(port, socket.getInetAddress()));
     } catch (IOException inUse) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -190,6 +198,7 @@ public final class MongoProcess implements AutoCloseable {
   public void close() {
     client.close();
     kill();
+    reservation.close();
     deleteFolder();
   }
 
