@@ -125,14 +125,13 @@ public final class JsonReader {
    */
   private static JsonParser open(Bytes body) throws IOException {
     if (body.length() > STREAMING_THRESHOLD) {
-      return openLarge(body);
+      return FACTORY.createParser(
+          new InputStreamReader(
+              new ByteArrayInputStream(body.array()), StandardCharsets.UTF_8.newDecoder()));
     }
     boolean ascii = true;
     for (byte b : body.array()) {
-      if (b == 0) {
-        throw malformed();
-      }
-      ascii &= b > 0;
+      ascii &= b >= 0;
     }
     if (ascii) {
       // Fast path: ASCII needs no decoder.
@@ -144,17 +143,6 @@ public final class JsonReader {
     } catch (CharacterCodingException e) {
       throw malformed();
     }
-  }
-
-  private static JsonParser openLarge(Bytes body) throws IOException {
-    for (byte b : body.array()) {
-      if (b == 0) {
-        throw malformed();
-      }
-    }
-    return FACTORY.createParser(
-        new InputStreamReader(
-            new ByteArrayInputStream(body.array()), StandardCharsets.UTF_8.newDecoder()));
   }
 
   private void charge(long bytes) {

@@ -94,6 +94,10 @@ class JsonReaderTest {
     byte[][] bodies = {
       "{}".getBytes(StandardCharsets.UTF_16LE),
       "{}".getBytes(StandardCharsets.UTF_16BE),
+      ("{}" + " ".repeat(70_000)).getBytes(StandardCharsets.UTF_16BE),
+      Bytes.utf8("{\"a\":\"\0\"}").array(),
+      Bytes.utf8("{\"\0\":1}" + " ".repeat(70_000)).array(),
+      Bytes.utf8("{}\0").array(),
       "{\"a\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1),
       {'{', '"', (byte) 0xC0, (byte) 0x80, '"', ':', '1', '}'},
       {'{', '"', (byte) 0xED, (byte) 0xA0, (byte) 0x80, '"', ':', '1', '}'},
