@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Migrations;
 import io.stillpoint.engine.admin.Migrations.Summary;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,6 +21,8 @@ import picocli.CommandLine.Parameters;
         "Stop writing to the source first. Stillpoint checks that the source is quiet, but cannot fence it: a later write to the source is lost. A copy that has not been compared is compared first.",
     footer = "  migration:finish Orders Customers")
 public final class MigrationFinish extends MigrationCommand {
+  private static final Set<String> CAUGHT_UP = Set.of("FOLLOWING", "FINISHING", "FINISHED");
+
   @Parameters(arity = "1..*", paramLabel = "TABLE", description = "The copies.")
   List<String> tables;
 
@@ -79,13 +82,8 @@ public final class MigrationFinish extends MigrationCommand {
   /** Gives up on a source that keeps failing, because the operator's application is waiting. */
   private void awaitCompared(Migrations migrations, String table) {
     Summary last =
-        await(
-            migrations,
-            table,
-            each ->
-                each.state().matches("FOLLOWING|FINISHING")
-                    || each.problem().startsWith("No progress"));
-    if (!last.state().matches("FOLLOWING|FINISH.*")) {
+        await(migrations, table, each -> CAUGHT_UP.contains(each.state()) || each.stalled());
+    if (!CAUGHT_UP.contains(last.state())) {
       throw CommandException.failed("'" + table + "' stays read-only. " + last.problem());
     }
   }

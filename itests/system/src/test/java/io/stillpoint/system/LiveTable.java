@@ -81,6 +81,15 @@ public final class LiveTable implements AutoCloseable {
     }
   }
 
+  /** Replaces some items with ones of almost 400 KB. */
+  public void enlarge(int count) {
+    for (int key = 0; key < count; key++) {
+      Map<String, AttributeValue> item = new HashMap<>(key(key));
+      item.put("text", s("x".repeat(400_000)));
+      Clients.retryOn503(() -> client.putItem(r -> r.tableName(name).item(item)));
+    }
+  }
+
   private static Map<String, AttributeValue> key(int key) {
     return Map.of("pk", b(0, key % 97), "sk", n(key + ".5"));
   }

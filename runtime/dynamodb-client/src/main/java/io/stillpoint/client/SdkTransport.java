@@ -48,7 +48,7 @@ public final class SdkTransport implements DynamoDbTransport, AutoCloseable {
   private final Map<String, AwsCredentialsProvider> defaultsByRegion = new ConcurrentHashMap<>();
 
   @Override
-  public Reply send(Address address, String target, Bytes body) throws IOException {
+  public Reply send(Address address, String target, Bytes body, int maxBytes) throws IOException {
     AwsCredentials credentials = credentials(address);
     ContentStreamProvider payload = () -> new ByteArrayInputStream(body.array());
     SdkHttpRequest request =
@@ -77,7 +77,8 @@ public final class SdkTransport implements DynamoDbTransport, AutoCloseable {
                       .request(signed)
                       .contentStreamProvider(payload)
                       .build())
-              .call());
+              .call(),
+          maxBytes);
     } catch (IOException | UncheckedIOException e) {
       throw new IOException(
           "the endpoint cannot be reached ("
@@ -87,13 +88,16 @@ public final class SdkTransport implements DynamoDbTransport, AutoCloseable {
     }
   }
 
-  private static Reply read(HttpExecuteResponse response) throws IOException {
+  private static Reply read(HttpExecuteResponse response, int maxBytes) throws IOException {
     try (InputStream in =
         response
             .responseBody()
             .map(InputStream.class::cast)
             .orElse(InputStream.nullInputStream())) {
-      byte[] body = in.readAllBytes();
+      byte[] body = in.readNBytes(maxBytes);
+      if (in.read() >= 0) {
+        return Reply.TOO_LARGE;
+      }
       CRC32 checksum = new CRC32();
       checksum.update(body);
       String actual = Long.toString(checksum.getValue());

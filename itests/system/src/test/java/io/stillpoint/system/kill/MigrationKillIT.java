@@ -130,6 +130,30 @@ class MigrationKillIT {
     }
   }
 
+  @Test
+  void followsABurstOfLargeItemsAndAMoveOfTheHome() throws Exception {
+    Files.write(
+        Files.createDirectories(data.resolve("etc")).resolve("io.stillpoint.sqlite-next.cfg"),
+        List.of("instance=next", "path=" + data.resolve("next.db")));
+    try (ServerProcess server = ServerProcess.start(data, List.of(), ENVIRONMENT);
+        LiveTable source = new LiveTable(client, "burst", 500, false);
+        DynamoDbClient copy = Workloads.connect(server)) {
+      server.awaitServing("next");
+      server.command("migration:start", "burst", "--from", origin.endpoint().toString());
+      server.command("migration:status", "burst", "--wait");
+      server.command("home:move", "--to", "next");
+      source.write(200);
+      server.command("migration:status", "burst", "--wait");
+
+      server.signal("STOP");
+      source.enlarge(200);
+      server.signal("CONT");
+
+      server.command("migration:status", "burst", "--wait");
+      source.assertCopied(copy, "burst");
+    }
+  }
+
   private static void killIn(String state, ServerProcess server, String instance) throws Exception {
     Workloads.await(
         "the migration is " + state,

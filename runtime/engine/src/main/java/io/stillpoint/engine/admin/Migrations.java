@@ -67,6 +67,7 @@ public interface Migrations {
    * @param compared when the last comparison ended, unless a gap has followed it
    * @param differences the items that the latest comparison repaired, including changes in flight
    * @param problem why the migration waits, fails or has stopped, or empty
+   * @param stalled whether its job has made no progress for so long that the health check warns
    * @param notes the outcome of the last attempt to finish
    */
   record Summary(
@@ -80,6 +81,7 @@ public interface Migrations {
       Optional<Instant> compared,
       long differences,
       String problem,
+      boolean stalled,
       List<String> notes) {}
 
   /** Checks access and features, and estimates the work, without changing anything. */

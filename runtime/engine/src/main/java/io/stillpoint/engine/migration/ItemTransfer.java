@@ -111,17 +111,17 @@ final class ItemTransfer {
     MigrationContext.inParallel(
         context.pages(),
         batches,
-        batch -> {
-          Map<EntryKey, @Nullable Entry> items = source.get(schema, batch);
-          int largest =
-              items.values().stream()
-                  .mapToInt(item -> item == null ? 1 : item.value().length())
-                  .max()
-                  .orElse(1);
-          int affordable = (int) Math.max(1, TableData.PAGE_BYTES / largest);
-          keysPerRead = Math.min(affordable, Math.min(MAX_KEYS_PER_READ, 2 * keysPerRead));
-          onBatch.accept(items);
-        });
+        batch -> source.get(schema, batch, onBatch.andThen(this::adaptKeysPerRead)));
+  }
+
+  private void adaptKeysPerRead(Map<EntryKey, @Nullable Entry> items) {
+    int largest =
+        items.values().stream()
+            .mapToInt(item -> item == null ? 1 : item.value().length())
+            .max()
+            .orElse(1);
+    int affordable = (int) Math.max(1, TableData.PAGE_BYTES / largest);
+    keysPerRead = Math.min(affordable, Math.min(MAX_KEYS_PER_READ, 2 * keysPerRead));
   }
 
   /** Writes items with their derived entries, and deletes those that are null. */

@@ -101,6 +101,10 @@ final class MigrationJobHandler implements JobHandler {
         state.compared = Instant.EPOCH;
       }
       failures = state.scanned == scanned ? failures + 1 : 1;
+      if (BACKOFF.delay(failures).equals(BACKOFF.maximum())) {
+        // Other jobs may need the slot while the source is failing.
+        current.close();
+      }
       return new Step.Blocked(position(state), BACKOFF.delay(failures));
     }
   }

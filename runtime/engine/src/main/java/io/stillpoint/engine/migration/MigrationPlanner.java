@@ -167,7 +167,7 @@ record MigrationPlanner(MigrationContext context, Request request) {
             default -> AttributeValue.s("0");
           });
     }
-    source.get(schema, List.of(ItemEntry.key(schema, anyKey)));
+    source.get(schema, List.of(ItemEntry.key(schema, anyKey)), items -> {});
     long start = context.backends().clock().nanoTime();
     SourceTable.ScanPage page =
         source.scan(

@@ -83,7 +83,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
   private static DynamoDbTransport onFirstUse(BundleContext bundle) {
     var client =
         new OptionalBundle<>(bundle, "stillpoint-dynamodb-client.jar", DynamoDbTransport.class);
-    return (address, target, body) -> client.service().send(address, target, body);
+    return (address, target, body, max) -> client.service().send(address, target, body, max);
   }
 
   private static <T> T run(Supplier<T> command) {
@@ -159,6 +159,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
               Optional.empty(),
               0,
               Throwables.message(e),
+              false,
               List.of()));
     }
   }
@@ -170,12 +171,9 @@ public final class MigrationService implements Migrations, AutoCloseable {
       return Optional.empty();
     }
     Checkpoint state = Checkpoint.of(stored);
-    String problem =
-        reports.stream()
-            .filter(report -> Target.of(report.job()).id().equals(table.id()))
-            .findAny()
-            .map(report -> report.describe(state.problem))
-            .orElse(state.problem);
+    Optional<JobMonitor.Report> report =
+        reports.stream().filter(each -> Target.of(each.job()).id().equals(table.id())).findAny();
+    String problem = report.map(each -> each.describe(state.problem)).orElse(state.problem);
     boolean scanning =
         table.isMigrating() && stored != null && (state.phase == Phase.COPYING || state.comparing);
     Progress progress =
@@ -198,6 +196,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
             Optional.of(state.compared).filter(Instant.EPOCH::isBefore),
             state.differences,
             table.isMigrating() ? problem : "",
+            table.isMigrating() && report.filter(JobMonitor.Report::isStalled).isPresent(),
             state.notes));
   }
 

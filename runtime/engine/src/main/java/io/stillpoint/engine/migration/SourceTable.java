@@ -38,6 +38,16 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(25), Duration.ofSeconds(1));
   private static final int RETRIES = 5;
+
+  /** Bounds the heap that a read takes. The JSON of one item can have 3 MB, and of a page 11 MB. */
+  private static final int MAX_BATCH_BYTES = 4 << 20;
+
+  private static final int MAX_PAGE_BYTES = 16 << 20;
+
+  /** Divides a batch of 100 keys into parts whose items of 400 KB fit a response. */
+  private static final int SPLIT = 12;
+
+  private static final String TOO_LARGE = "ResponseTooLarge";
   private static final Set<String> STREAM_OPERATIONS =
       Set.of("DescribeStream", "GetShardIterator", "GetRecords");
   private static final Set<String> THROTTLING =
@@ -64,11 +74,15 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             URI.create(endpoint), migration.region(), migration.accessKey(), migration.secretKey());
     String target = (stream ? "DynamoDBStreams_20120810." : "DynamoDB_20120810.") + operation;
     String failed = operation + " on " + endpoint + " failed: ";
+    int maxBytes = operation.equals("BatchGetItem") ? MAX_BATCH_BYTES : MAX_PAGE_BYTES;
     for (int retries = 0; ; retries++) {
       Reply reply;
       JsonFields response;
       try {
-        reply = transport.send(address, target, body);
+        reply = transport.send(address, target, body, maxBytes);
+        if (reply.equals(Reply.TOO_LARGE)) {
+          throw new SourceException(TOO_LARGE, failed + "the response is too large.", false);
+        }
         response = parse(reply);
       } catch (IOException e) {
         throw new SourceException("", failed + e.getMessage() + ".", false);
@@ -151,34 +165,55 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             : "");
   }
 
-  /** Reads up to 100 distinct keys. Those that the source does not have map to null. */
-  Map<EntryKey, @Nullable Entry> get(KeySchema schema, List<EntryKey> keys) {
-    Map<EntryKey, @Nullable Entry> items = new TreeMap<>();
-    keys.forEach(key -> items.put(key, null));
-    int retries = 0;
-    for (List<EntryKey> unread = keys; !unread.isEmpty(); ) {
-      List<EntryKey> asked = unread;
-      JsonFields response =
-          call(
-              "BatchGetItem",
-              out -> {
-                out.name("RequestItems").object().name(migration.table()).object();
-                out.member("ConsistentRead", true).name("Keys").array();
-                asked.forEach(key -> out.value(ItemEntry.keyAttributes(schema, key)));
-                out.endArray().endObject().endObject();
-              });
-      addItems(schema, ofTable(response.child("Responses"), JsonFields::children), items);
-      unread =
-          ofTable(child(response, "UnprocessedKeys"), (all, name) -> list(all.child(name), "Keys"))
-              .stream()
-              .map(key -> key(schema, key))
-              .toList();
-      retries = unread.size() < asked.size() ? 0 : retries + 1;
-      if (!unread.isEmpty() && !backOff(retries)) {
+  /**
+   * Reads up to 100 distinct keys, and passes on the items of each response. Keys that the source
+   * does not have map to null.
+   */
+  void get(
+      KeySchema schema, List<EntryKey> keys, Consumer<Map<EntryKey, @Nullable Entry>> onItems) {
+    for (int retries = 0; !keys.isEmpty(); ) {
+      Map<EntryKey, @Nullable Entry> items = new TreeMap<>();
+      try {
+        keys = batchGet(schema, keys, items);
+      } catch (SourceException e) {
+        if (!e.is(TOO_LARGE) || keys.size() == 1) {
+          throw e;
+        }
+        int size = Math.max(1, keys.size() / SPLIT);
+        for (int from = 0; from < keys.size(); from += size) {
+          get(schema, keys.subList(from, Math.min(keys.size(), from + size)), onItems);
+        }
+        return;
+      }
+      onItems.accept(items);
+      retries = items.isEmpty() ? retries + 1 : 0;
+      if (!keys.isEmpty() && !backOff(retries)) {
         throw new SourceException("", "The source is throttling BatchGetItem.", false);
       }
     }
-    return items;
+  }
+
+  /** Makes one call, and returns the keys that the source has left unprocessed. */
+  private List<EntryKey> batchGet(
+      KeySchema schema, List<EntryKey> keys, Map<EntryKey, @Nullable Entry> into) {
+    JsonFields response =
+        call(
+            "BatchGetItem",
+            out -> {
+              out.name("RequestItems").object().name(migration.table()).object();
+              out.member("ConsistentRead", true).name("Keys").array();
+              keys.forEach(key -> out.value(ItemEntry.keyAttributes(schema, key)));
+              out.endArray().endObject().endObject();
+            });
+    List<EntryKey> unread =
+        ofTable(child(response, "UnprocessedKeys"), (all, name) -> list(all.child(name), "Keys"))
+            .stream()
+            .map(key -> key(schema, key))
+            .toList();
+    keys.forEach(key -> into.put(key, null));
+    unread.forEach(into::remove);
+    addItems(schema, ofTable(response.child("Responses"), JsonFields::children), into);
+    return unread;
   }
 
   /** Ignores the table's name: an item under its ARN, or the reverse, would pass for deleted. */

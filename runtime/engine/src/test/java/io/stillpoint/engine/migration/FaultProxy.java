@@ -83,7 +83,7 @@ final class FaultProxy implements DynamoDbTransport {
   }
 
   @Override
-  public Reply send(Address address, String target, Bytes body) {
+  public Reply send(Address address, String target, Bytes body, int maxBytes) {
     String operation = target.substring(target.indexOf('.') + 1);
     calls.merge(operation, 1, Integer::sum);
     if (happens("throttled")) {
@@ -105,7 +105,7 @@ final class FaultProxy implements DynamoDbTransport {
                   : forward(operation, body.utf8());
         };
     afterCall.accept(operation);
-    return reply;
+    return reply.body().length() > maxBytes ? Reply.TOO_LARGE : reply;
   }
 
   private Reply forward(String operation, String body) {

@@ -93,8 +93,8 @@ class MigrationTest {
       client = new Client(requests);
       monitor = new JobMonitor(engine.registry);
       DynamoDbTransport transport =
-          (address, operation, body) -> {
-            DynamoDbTransport.Reply reply = proxy.send(address, operation, body);
+          (address, operation, body, maxBytes) -> {
+            DynamoDbTransport.Reply reply = proxy.send(address, operation, body, maxBytes);
             afterCall.accept(operation.substring(operation.indexOf('.') + 1));
             return reply;
           };
@@ -378,6 +378,33 @@ class MigrationTest {
           source.client.ok("GetItem", get).replace("{'S':'odd'}", "{'BOOL':true}"),
           target.client.ok("GetItem", get));
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void givesUpItsSlotWhileTheSourceFails() {
+    start(10);
+    until("part is copied", () -> status().progress().done() > 0);
+    proxy.edit = answer -> "down";
+    until("no slot is held", () -> target.engine.backends.slots().holders("local").isEmpty());
+    assertEquals("COPYING", status().state());
+    proxy.edit = answer -> answer;
+    awaitEqual();
+  }
+
+  @Test
+  @Tag("slow")
+  void splitsAReadWhoseResponseIsTooLarge() {
+    start(0);
+    awaitEqual();
+    String padding = " ".repeat(4 << 20);
+    proxy.edit =
+        answer ->
+            answer.contains("UnprocessedKeys") && answer.split("\"g\"").length > 2
+                ? answer + padding
+                : answer;
+    restart(Duration.ofMinutes(2), () -> IntStream.range(0, 10).forEach(this::change));
+    awaitEqual();
   }
 
   @Test

@@ -15,13 +15,17 @@ public interface DynamoDbTransport {
   record Address(URI endpoint, String region, String accessKey, String secretKey) {}
 
   /** An HTTP status and the response body. */
-  record Reply(int status, Bytes body) {}
+  record Reply(int status, Bytes body) {
+    /** Stands for a response that was abandoned because of its size. */
+    public static final Reply TOO_LARGE = new Reply(413, Bytes.EMPTY);
+  }
 
   /**
    * Sends a request once. Blocks, for at most ten seconds without receiving data.
    *
    * @param target the value of the X-Amz-Target header
+   * @param maxBytes a longer response is not read to its end, and yields {@link Reply#TOO_LARGE}
    * @throws IOException if there are no credentials, or no intact response arrives
    */
-  Reply send(Address address, String target, Bytes body) throws IOException;
+  Reply send(Address address, String target, Bytes body, int maxBytes) throws IOException;
 }
