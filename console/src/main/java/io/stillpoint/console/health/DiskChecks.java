@@ -55,7 +55,7 @@ final class DiskChecks implements MetricSource {
    * @param size 0 if unknown, as on some network file systems
    * @param problem why the path cannot be written, or an empty string
    */
-  private record Disk(Path path, FileStore store, long free, long size, String problem) {}
+  private record Disk(FileStore store, long free, long size, String problem) {}
 
   private Set<Path> paths() {
     Set<Path> paths = new LinkedHashSet<>();
@@ -86,9 +86,9 @@ final class DiskChecks implements MetricSource {
     try {
       Path real = existing.toRealPath();
       FileStore store = Files.getFileStore(real);
-      return new Disk(path, store, store.getUsableSpace(), store.getTotalSpace(), tryWriting(real));
+      return new Disk(store, store.getUsableSpace(), store.getTotalSpace(), tryWriting(real));
     } catch (IOException e) {
-      return new Disk(path, null, 0, 0, e.toString());
+      return new Disk(null, 0, 0, e.toString());
     }
   }
 

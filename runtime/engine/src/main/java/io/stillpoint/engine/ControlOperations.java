@@ -11,12 +11,10 @@ import io.stillpoint.engine.dynamodb.table.TagOperations;
 import io.stillpoint.engine.dynamodb.table.TimeToLiveOperations;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.CreateTable;
-import io.stillpoint.protocol.model.DeleteTable;
-import io.stillpoint.protocol.model.DescribeTable;
-import io.stillpoint.protocol.model.DescribeTimeToLive;
 import io.stillpoint.protocol.model.ListTables;
 import io.stillpoint.protocol.model.ListTagsOfResource;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.protocol.model.TagChange;
 import io.stillpoint.protocol.model.UpdateTable;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
@@ -44,7 +42,7 @@ final class ControlOperations {
     operations.put(
         "CreateTable", operation(CreateTable::from, CreateTable::table, tables::createTable));
     operations.put(
-        "DescribeTable", lookup(DescribeTable::from, DescribeTable::table, tables::describeTable));
+        "DescribeTable", lookup(TableRequest::from, TableRequest::table, tables::describeTable));
     operations.put(
         "ListTables",
         (caller, json) -> {
@@ -55,7 +53,7 @@ final class ControlOperations {
     operations.put(
         "UpdateTable", operation(UpdateTable::from, UpdateTable::table, tables::updateTable));
     operations.put(
-        "DeleteTable", operation(DeleteTable::from, DeleteTable::table, tables::deleteTable));
+        "DeleteTable", operation(TableRequest::from, TableRequest::table, tables::deleteTable));
     operations.put(
         "DescribeLimits",
         (caller, json) -> Call.control(List.of(), (deadline, memory) -> account.describeLimits()));
@@ -69,8 +67,7 @@ final class ControlOperations {
         "UpdateTimeToLive",
         operation(UpdateTimeToLive::from, UpdateTimeToLive::table, ttl::update));
     operations.put(
-        "DescribeTimeToLive",
-        lookup(DescribeTimeToLive::from, DescribeTimeToLive::table, ttl::describe));
+        "DescribeTimeToLive", lookup(TableRequest::from, TableRequest::table, ttl::describe));
     TagOperations tags = new TagOperations(tables);
     operations.put(
         "ListTagsOfResource",

@@ -33,13 +33,14 @@ import org.slf4j.LoggerFactory;
 public final class SegmentIndexer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentIndexer.class);
 
-  /** With fewer segments, skipping the others costs too little to justify an index. */
+  /** A scan with fewer segments filters the whole space, which costs less than keeping an index. */
   private static final int MIN_SEGMENTS = 5;
 
   /**
-   * Reads wait this long for a new build, because a small table is indexed sooner than filtered.
+   * How long reads wait for a new index. For a small table, building it is faster than filtering
+   * the whole space for each segment.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration MAX_BUILD_WAIT = Duration.ofSeconds(5);
 
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
@@ -120,7 +121,7 @@ public final class SegmentIndexer implements AutoCloseable {
     CompletableFuture<Void> running = builds.putIfAbsent(target, build);
     try {
       if (running == null) {
-        after(PATIENCE.toNanos(), () -> build.complete(null));
+        after(MAX_BUILD_WAIT.toNanos(), () -> build.complete(null));
         worker.execute(() -> build(target, build));
       }
       CompletableFuture<Void> wait = (running == null ? build : running).copy();

@@ -3,7 +3,6 @@ package io.stillpoint.engine.admin;
 import io.stillpoint.api.storage.Gauge;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -48,10 +47,6 @@ public record BackendDetails(
     Duration controlPlaneDelay,
     List<Gauge> gauges) {
   public BackendDetails {
-    Objects.requireNonNull(summary, "summary");
-    Objects.requireNonNull(contract, "contract");
-    Objects.requireNonNull(updateMode, "updateMode");
-    Objects.requireNonNull(controlPlaneDelay, "controlPlaneDelay");
     slotHolders = List.copyOf(slotHolders);
     slotWaiters = List.copyOf(slotWaiters);
     gauges = List.copyOf(gauges);

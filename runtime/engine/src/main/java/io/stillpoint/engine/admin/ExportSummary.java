@@ -2,7 +2,6 @@ package io.stillpoint.engine.admin;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 
 /**
  * Reports the progress or result of an export.
@@ -21,12 +20,6 @@ public record ExportSummary(
     boolean keyOrdered,
     String marker,
     Instant snapshotTime) {
-  public ExportSummary {
-    Objects.requireNonNull(elapsed, "elapsed");
-    Objects.requireNonNull(marker, "marker");
-    Objects.requireNonNull(snapshotTime, "snapshotTime");
-  }
-
   public double itemsPerSecond() {
     return items / Math.max(1e-3, elapsed.toNanos() / 1e9);
   }

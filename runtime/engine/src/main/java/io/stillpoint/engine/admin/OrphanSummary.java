@@ -1,6 +1,5 @@
 package io.stillpoint.engine.admin;
 
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -14,11 +13,4 @@ import java.util.OptionalLong;
  * @param problem an explanation if the search failed or the orphan is a whole table; otherwise
  *     empty
  */
-public record OrphanSummary(String instance, String name, OptionalLong bytes, String problem) {
-  public OrphanSummary {
-    Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(name, "name");
-    Objects.requireNonNull(bytes, "bytes");
-    Objects.requireNonNull(problem, "problem");
-  }
-}
+public record OrphanSummary(String instance, String name, OptionalLong bytes, String problem) {}

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -33,11 +32,6 @@ public record PollerStatus(
     List<Drop> drops,
     String problem) {
   public PollerStatus {
-    Objects.requireNonNull(state, "state");
-    Objects.requireNonNull(lastPass, "lastPass");
-    Objects.requireNonNull(lastPassDuration, "lastPassDuration");
-    Objects.requireNonNull(nextWake, "nextWake");
-    Objects.requireNonNull(problem, "problem");
     wakes = Map.copyOf(wakes);
     operations = List.copyOf(operations);
     backfills = List.copyOf(backfills);
@@ -57,16 +51,7 @@ public record PollerStatus(
       String table,
       String instance,
       Optional<Instant> due,
-      String problem) {
-    public Operation {
-      Objects.requireNonNull(name, "name");
-      Objects.requireNonNull(account, "account");
-      Objects.requireNonNull(table, "table");
-      Objects.requireNonNull(instance, "instance");
-      Objects.requireNonNull(due, "due");
-      Objects.requireNonNull(problem, "problem");
-    }
-  }
+      String problem) {}
 
   /**
    * A deferred drop and a database session that blocks it. The session, object and lock mode are
@@ -86,17 +71,7 @@ public record PollerStatus(
       String session,
       String object,
       String lockMode,
-      Optional<Instant> heldSince) {
-    public Drop {
-      Objects.requireNonNull(instance, "instance");
-      Objects.requireNonNull(table, "table");
-      Objects.requireNonNull(since, "since");
-      Objects.requireNonNull(session, "session");
-      Objects.requireNonNull(object, "object");
-      Objects.requireNonNull(lockMode, "lockMode");
-      Objects.requireNonNull(heldSince, "heldSince");
-    }
-  }
+      Optional<Instant> heldSince) {}
 
   /**
    * An index backfill in progress.
@@ -108,13 +83,5 @@ public record PollerStatus(
    * @param problem the reason for waiting, or empty
    */
   public record Backfill(
-      String instance, String table, String index, long items, String state, String problem) {
-    public Backfill {
-      Objects.requireNonNull(instance, "instance");
-      Objects.requireNonNull(table, "table");
-      Objects.requireNonNull(index, "index");
-      Objects.requireNonNull(state, "state");
-      Objects.requireNonNull(problem, "problem");
-    }
-  }
+      String instance, String table, String index, long items, String state, String problem) {}
 }

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -16,10 +15,6 @@ public record Progress(long done, long total, Duration elapsed) {
 
   /** The progress of an operation that is not running. */
   public static final Progress NONE = new Progress(0, 0, Duration.ZERO);
-
-  public Progress {
-    Objects.requireNonNull(elapsed, "elapsed");
-  }
 
   /** Returns the average number of entries processed per second. */
   public long perSecond() {

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Duration;
-import java.util.Objects;
 
 /**
  * Summarizes an instance's contract violations.
@@ -11,10 +10,4 @@ import java.util.Objects;
  * @param cause the latest violation, phrased to follow the instance name in a sentence
  * @param remaining the time until the quarantine ends; zero if the instance is not quarantined
  */
-public record QuarantineSummary(String instance, int failures, String cause, Duration remaining) {
-  public QuarantineSummary {
-    Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(cause, "cause");
-    Objects.requireNonNull(remaining, "remaining");
-  }
-}
+public record QuarantineSummary(String instance, int failures, String cause, Duration remaining) {}

@@ -2,7 +2,6 @@ package io.stillpoint.engine.admin;
 
 import io.stillpoint.api.storage.Gauge;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Reports how many snapshots a backend instance can still open.
@@ -13,7 +12,6 @@ import java.util.Objects;
  */
 public record SnapshotCapacity(String instance, int permits, int freePermits, List<Gauge> gauges) {
   public SnapshotCapacity {
-    Objects.requireNonNull(instance, "instance");
     gauges = List.copyOf(gauges);
   }
 }

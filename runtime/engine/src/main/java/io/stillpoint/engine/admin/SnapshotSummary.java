@@ -1,7 +1,6 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Instant;
-import java.util.Objects;
 
 /**
  * Describes an open snapshot.
@@ -19,12 +18,4 @@ public record SnapshotSummary(
     Instant openedAt,
     long items,
     double itemsPerSecond,
-    String purpose) {
-  public SnapshotSummary {
-    Objects.requireNonNull(account, "account");
-    Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(openedAt, "openedAt");
-    Objects.requireNonNull(purpose, "purpose");
-  }
-}
+    String purpose) {}

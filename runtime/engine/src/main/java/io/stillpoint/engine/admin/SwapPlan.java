@@ -1,7 +1,6 @@
 package io.stillpoint.engine.admin;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -29,12 +28,7 @@ public record SwapPlan(
   private static final long BYTES_PER_SECOND = 200 * ITEMS_PER_SECOND;
 
   public SwapPlan {
-    Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(source, "source");
-    Objects.requireNonNull(target, "target");
     blockers = List.copyOf(blockers);
-    Objects.requireNonNull(items, "items");
-    Objects.requireNonNull(bytes, "bytes");
   }
 
   /** Estimates the duration of the swap on idle databases; empty if the table size is unknown. */

@@ -1,7 +1,6 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Instant;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -43,20 +42,6 @@ public record SwapSummary(
     Instant startedAt,
     Instant updatedAt,
     String problem) {
-  public SwapSummary {
-    Objects.requireNonNull(id, "id");
-    Objects.requireNonNull(account, "account");
-    Objects.requireNonNull(table, "table");
-    Objects.requireNonNull(servingInstance, "servingInstance");
-    Objects.requireNonNull(otherInstance, "otherInstance");
-    Objects.requireNonNull(state, "state");
-    Objects.requireNonNull(phase, "phase");
-    Objects.requireNonNull(progress, "progress");
-    Objects.requireNonNull(startedAt, "startedAt");
-    Objects.requireNonNull(updatedAt, "updatedAt");
-    Objects.requireNonNull(problem, "problem");
-  }
-
   /** Returns whether the swap has ended or is waiting for an operator's decision. */
   public boolean isSettled() {
     return state.equals("CUT_OVER") || state.equals("ENDED");

@@ -1,6 +1,5 @@
 package io.stillpoint.engine.admin;
 
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -23,15 +22,4 @@ public record TableSummary(
     OptionalLong indexes,
     OptionalLong items,
     OptionalLong bytes,
-    String problem) {
-  public TableSummary {
-    Objects.requireNonNull(account, "account");
-    Objects.requireNonNull(name, "name");
-    Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(status, "status");
-    Objects.requireNonNull(indexes, "indexes");
-    Objects.requireNonNull(items, "items");
-    Objects.requireNonNull(bytes, "bytes");
-    Objects.requireNonNull(problem, "problem");
-  }
-}
+    String problem) {}

@@ -11,9 +11,9 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Usage {
   /**
-   * The recent traffic of a table, an account or an access key.
+   * The recent traffic of a table or an access key.
    *
-   * @param name the table's or key's name; empty for an account
+   * @param name the table's or key's name
    * @param requestsPerSecond includes failed and throttled requests
    * @param readUnitsPerSecond consumed capacity; 0 for an access key, as are the write units
    * @param throttlesPerSecond refusals by a quota or by an overloaded instance
@@ -47,8 +47,6 @@ public interface Usage {
   record Histogram(String name, Map<String, String> labels, List<Long> buckets, double seconds) {}
 
   List<Traffic> tables();
-
-  List<Traffic> accounts();
 
   /** Returns the traffic of access keys, which is empty without authentication. */
   List<Traffic> accessKeys();

@@ -161,12 +161,12 @@ public record BackupJob(
     };
   }
 
-  /** Describes this job's backup or export. The origin is null until it is complete. */
   /** Returns the {@link #folder} of a job that is known to have one. */
   String requireFolder() {
     return Objects.requireNonNull(folder(), "folder");
   }
 
+  /** Describes this job's backup or export. The origin is null until it is complete. */
   BackupInfo describe(
       TableDefinition definition, BackupInfo.@Nullable Origin origin, long items, long bytes) {
     // The ID of a scheduled job holds its due time, which may be well before its start.

@@ -3,7 +3,6 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.bytes.Bytes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Executes one job in short steps. Steps must be idempotent, because this or another server may
@@ -50,22 +49,14 @@ public interface JobHandler {
      *
      * @param progress the checkpoint from which any server can resume
      */
-    record More(Bytes progress) implements Step {
-      public More {
-        Objects.requireNonNull(progress, "progress");
-      }
-    }
+    record More(Bytes progress) implements Step {}
 
     /**
      * The job yields to other load on the backend.
      *
      * @param delay the time until the next step
      */
-    record Throttled(Duration delay) implements Step {
-      public Throttled {
-        Objects.requireNonNull(delay, "pause");
-      }
-    }
+    record Throttled(Duration delay) implements Step {}
 
     /**
      * The job depends on an external event, such as a deferred drop. The server keeps the job but
@@ -74,33 +65,20 @@ public interface JobHandler {
      * @param progress the checkpoint, which other servers also display
      * @param delay the time until the next step
      */
-    record Blocked(Bytes progress, Duration delay) implements Step {
-      public Blocked {
-        Objects.requireNonNull(progress, "progress");
-        Objects.requireNonNull(delay, "pause");
-      }
-    }
+    record Blocked(Bytes progress, Duration delay) implements Step {}
 
     /**
      * Like {@link Blocked}, but the job only waits for its turn, which does not count as a stall.
      *
      * @param delay the time until the next step
      */
-    record Queued(Duration delay) implements Step {
-      public Queued {
-        Objects.requireNonNull(delay, "delay");
-      }
-    }
+    record Queued(Duration delay) implements Step {}
 
     /**
      * The job is complete.
      *
      * @param result the value stored with the completed job
      */
-    record Done(Bytes result) implements Step {
-      public Done {
-        Objects.requireNonNull(result, "result");
-      }
-    }
+    record Done(Bytes result) implements Step {}
   }
 }

@@ -121,43 +121,11 @@ public record TableDefinition(
   }
 
   public TableDefinition withStatus(TableStatus newStatus, @Nullable Instant newDueAt) {
-    return new TableDefinition(
-        id,
-        account,
-        name,
-        newStatus,
-        created,
-        key,
-        billingMode,
-        throughput,
-        tableClass,
-        deletionProtection,
-        indexes,
-        nextSpace,
-        newDueAt,
-        swap,
-        lineage,
-        settings);
+    return copy(newStatus, indexes, nextSpace, newDueAt, swap, lineage, settings);
   }
 
   public TableDefinition withIndexes(List<IndexDefinition> newIndexes, int newNextSpace) {
-    return new TableDefinition(
-        id,
-        account,
-        name,
-        status,
-        created,
-        key,
-        billingMode,
-        throughput,
-        tableClass,
-        deletionProtection,
-        newIndexes,
-        newNextSpace,
-        dueAt,
-        swap,
-        lineage,
-        settings);
+    return copy(status, newIndexes, newNextSpace, dueAt, swap, lineage, settings);
   }
 
   public TableDefinition withSettings(
@@ -191,23 +159,7 @@ public record TableDefinition(
 
   /** Returns a copy with the given swap state, which may be null, and lineage. */
   public TableDefinition withSwap(@Nullable TableSwap newSwap, TableLineage newLineage) {
-    return new TableDefinition(
-        id,
-        account,
-        name,
-        status,
-        created,
-        key,
-        billingMode,
-        throughput,
-        tableClass,
-        deletionProtection,
-        indexes,
-        nextSpace,
-        dueAt,
-        newSwap,
-        newLineage,
-        settings);
+    return copy(status, indexes, nextSpace, dueAt, newSwap, newLineage, settings);
   }
 
   /** Returns an optional setting, or empty if the table does not have it. */
@@ -217,6 +169,18 @@ public record TableDefinition(
 
   /** Returns a copy with the given value of an optional setting. Null removes the setting. */
   public <T> TableDefinition with(TableSetting<T> setting, @Nullable T value) {
+    return copy(status, indexes, nextSpace, dueAt, swap, lineage, settings.with(setting, value));
+  }
+
+  /** Keeps the table's identity and key, and the values of {@link #withSettings}. */
+  private TableDefinition copy(
+      TableStatus status,
+      List<IndexDefinition> indexes,
+      int nextSpace,
+      @Nullable Instant dueAt,
+      @Nullable TableSwap swap,
+      TableLineage lineage,
+      TableSettings settings) {
     return new TableDefinition(
         id,
         account,
@@ -233,7 +197,7 @@ public record TableDefinition(
         dueAt,
         swap,
         lineage,
-        settings.with(setting, value));
+        settings);
   }
 
   /** Returns whether writes must record dirty keys for a swap. */

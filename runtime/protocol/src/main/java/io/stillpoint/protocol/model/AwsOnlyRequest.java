@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.validation.Shape.string;
+
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
@@ -37,11 +39,7 @@ public record AwsOnlyRequest(
    * @param tableMember the required member that holds the table's name or ARN
    */
   public static AwsOnlyRequest from(Json.Obj request, String tableMember) {
-    Shape.Member table =
-        Shape.member(
-            tableMember,
-            Shape.Scalar.STRING,
-            Shapes.TABLE_NAME.constraints().toArray(Constraint[]::new));
+    Shape.Member table = Shapes.TABLE_NAME.named(tableMember);
     Input input =
         Input.validate(
             request,
@@ -49,19 +47,11 @@ public record AwsOnlyRequest(
                 "Input",
                 table,
                 Shapes.INDEX_NAME,
-                Shape.member(
-                    "ContributorInsightsAction",
-                    Shape.Scalar.STRING,
-                    Constraint.oneOf("ENABLE", "DISABLE")),
-                Shape.member(
+                string("ContributorInsightsAction", Constraint.oneOf("ENABLE", "DISABLE")),
+                string(
                     "ContributorInsightsMode",
-                    Shape.Scalar.STRING,
                     Constraint.oneOf("ACCESSED_AND_THROTTLED_KEYS", "THROTTLED_KEYS")),
-                Shape.member(
-                    "ExpectedRevisionId",
-                    Shape.Scalar.STRING,
-                    Constraint.minLength(1),
-                    Constraint.maxLength(255))));
+                string("ExpectedRevisionId", Constraint.minLength(1), Constraint.maxLength(255))));
     if (tableMember.equals("ResourceArn") && !input.requiredText(tableMember).startsWith("arn:")) {
       throw ServiceException.invalidParameter(
           "ARNs must start with 'arn:': " + input.text(tableMember));

@@ -4,12 +4,11 @@ import static io.stillpoint.protocol.validation.Constraint.matching;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
-import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -18,36 +17,19 @@ import org.jspecify.annotations.Nullable;
 final class BackupShapes {
   /** The service model's pattern, rewritten so that it cannot backtrack on a long string. */
   static final Shape.Member BUCKET =
-      member(
-          "S3Bucket",
-          Shape.Scalar.STRING,
-          present(),
-          maxLength(255),
-          matching("[a-z0-9A-Z][.\\-\\w]*[a-z0-9A-Z]"));
+      string("S3Bucket", present(), maxLength(255), matching("[a-z0-9A-Z][.\\-\\w]*[a-z0-9A-Z]"));
 
-  static final Shape.Member BUCKET_OWNER =
-      member("S3BucketOwner", Shape.Scalar.STRING, matching("[0-9]{12}"));
-  static final Shape.Member TOKEN =
-      member("ClientToken", Shape.Scalar.STRING, matching("^[^\\$]+$"), maxLength(1024));
+  static final Shape.Member BUCKET_OWNER = string("S3BucketOwner", matching("[0-9]{12}"));
+  static final Shape.Member TOKEN = string("ClientToken", matching("^[^\\$]+$"), maxLength(1024));
 
   private BackupShapes() {}
 
-  static Shape.Member name(String name) {
-    return member(
-        name,
-        Shape.Scalar.STRING,
-        present(),
-        matching(Constraint.NAME_PATTERN),
-        minLength(3),
-        maxLength(255));
-  }
-
   static Shape.Member arn(String name) {
-    return member(name, Shape.Scalar.STRING, present(), minLength(37), maxLength(1024));
+    return string(name, present(), minLength(37), maxLength(1024));
   }
 
   static Shape.Member text(String name) {
-    return member(name, Shape.Scalar.STRING, maxLength(1024));
+    return string(name, maxLength(1024));
   }
 
   /** Decodes epoch seconds, or returns null if the member is absent. */

@@ -67,7 +67,7 @@ public record BatchWriteItem(
                           member("PutRequest", Shape.struct("PutRequest", Shapes.ITEM)))),
                   "java.util.List<" + Shape.PACKAGE + "WriteRequest>"),
               Shapes.TABLE_NAMES,
-              new Constraint.MapValues(List.of(maxLength(MAX_WRITES), minLength(1)))));
+              Constraint.mapValues(maxLength(MAX_WRITES), minLength(1))));
 
   /**
    * Validates and decodes a request body.

@@ -1,29 +1,17 @@
 package io.stillpoint.protocol.model;
 
 import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A validated DeleteItem request.
  *
  * @param key not yet checked against the key schema
- * @param conditionExpression null if absent
- * @param returnValues NONE or ALL_OLD
  */
-public record DeleteItem(
-    TableRef table,
-    Map<String, AttributeValue> key,
-    @Nullable Expression conditionExpression,
-    ExpressionAttributes attributes,
-    ReturnValues returnValues,
-    ReturnConsumedCapacity returnConsumedCapacity,
-    ReturnItemCollectionMetrics returnItemCollectionMetrics,
-    ReturnValuesOnConditionCheckFailure onConditionCheckFailure) {
+public record DeleteItem(Map<String, AttributeValue> key, WriteOptions options) {
 
   private static final Shape.Struct SHAPE =
       Shape.struct(
@@ -51,19 +39,7 @@ public record DeleteItem(
     Parameters.checkExpressions(
         input, List.of("ConditionExpression"), List.of("Expected", "ConditionalOperator"));
     Map<String, AttributeValue> key = input.requiredAttributes("Key");
-    ReturnValues returnValues =
-        input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE);
-    if (returnValues != ReturnValues.NONE && returnValues != ReturnValues.ALL_OLD) {
-      throw Input.invalid("ReturnValues can only be ALL_OLD or NONE");
-    }
-    return new DeleteItem(
-        input.table("TableName"),
-        key,
-        LegacyConditions.condition(input),
-        ExpressionAttributes.from(input),
-        returnValues,
-        Parameters.consumedCapacity(input),
-        Parameters.collectionMetrics(input),
-        Parameters.onConditionCheckFailure(input));
+    WriteOptions.checkReturnsAtMostOldItem(input);
+    return new DeleteItem(key, WriteOptions.from(input));
   }
 }

@@ -6,6 +6,7 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
@@ -25,13 +26,13 @@ public record DescribeStream(
           "DescribeStreamInput",
           StreamRef.MEMBER,
           member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)),
-          member("ExclusiveStartShardId", Shape.Scalar.STRING, minLength(28), maxLength(65)),
+          string("ExclusiveStartShardId", minLength(28), maxLength(65)),
           member(
               "ShardFilter",
               Shape.struct(
                   "ShardFilter",
-                  member("Type", Shape.Scalar.STRING, oneOf("CHILD_SHARDS")),
-                  member("ShardId", Shape.Scalar.STRING, minLength(28), maxLength(65)))));
+                  string("Type", oneOf("CHILD_SHARDS")),
+                  string("ShardId", minLength(28), maxLength(65)))));
 
   /**
    * Validates and decodes a request body.

@@ -3,6 +3,7 @@ package io.stillpoint.protocol.model;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
@@ -26,7 +27,7 @@ public record ExecuteStatement(
           StatementRequest.STATEMENT,
           StatementRequest.PARAMETERS,
           Shapes.CONSISTENT_READ,
-          member("NextToken", Shape.Scalar.STRING, minLength(1), maxLength(32_768)),
+          string("NextToken", minLength(1), maxLength(32_768)),
           Shapes.CONSUMED_CAPACITY,
           member("Limit", Shape.Scalar.INTEGER, Constraint.atLeast(1)),
           Shapes.ON_CONDITION_FAILURE);

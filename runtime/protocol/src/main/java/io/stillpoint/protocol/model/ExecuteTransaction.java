@@ -4,6 +4,7 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
@@ -33,7 +34,7 @@ public record ExecuteTransaction(
               present(),
               minLength(1),
               maxLength(TransactWriteItems.MAX_ACTIONS)),
-          member("ClientRequestToken", Shape.Scalar.STRING, minLength(1), maxLength(36)),
+          string("ClientRequestToken", minLength(1), maxLength(36)),
           Shapes.CONSUMED_CAPACITY);
 
   /**

@@ -1,10 +1,9 @@
 package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
-import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import java.time.Instant;
 import java.util.Map;
@@ -20,17 +19,14 @@ public record ExportTable(
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "ExportTableToPointInTimeInput",
-          member(
-              "TableArn",
-              Shape.Scalar.STRING,
-              Shapes.TABLE_NAME.constraints().toArray(Constraint[]::new)),
+          Shapes.TABLE_NAME.named("TableArn"),
           BackupShapes.BUCKET,
           BackupShapes.BUCKET_OWNER,
           BackupShapes.text("S3Prefix"),
           BackupShapes.TOKEN,
-          member("ExportFormat", Shape.Scalar.STRING, oneOf("DYNAMODB_JSON", "ION")),
-          member("ExportType", Shape.Scalar.STRING, oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")),
-          member("S3SseAlgorithm", Shape.Scalar.STRING, oneOf("AES256", "KMS")));
+          string("ExportFormat", oneOf("DYNAMODB_JSON", "ION")),
+          string("ExportType", oneOf("FULL_EXPORT", "INCREMENTAL_EXPORT")),
+          string("S3SseAlgorithm", oneOf("AES256", "KMS")));
 
   /** Validates and decodes a request body, or throws DynamoDB's error. */
   public static ExportTable from(Json.Obj request) {

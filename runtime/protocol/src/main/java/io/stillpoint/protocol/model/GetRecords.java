@@ -6,6 +6,7 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
@@ -16,7 +17,7 @@ public record GetRecords(ShardIterator iterator, int limit) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "GetRecordsInput",
-          member("ShardIterator", Shape.Scalar.STRING, present(), minLength(1), maxLength(2048)),
+          string("ShardIterator", present(), minLength(1), maxLength(2048)),
           member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)));
 
   /**

@@ -4,7 +4,7 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
 import static io.stillpoint.protocol.validation.Constraint.present;
-import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -28,10 +28,9 @@ public record GetShardIterator(
       Shape.struct(
           "GetShardIteratorInput",
           StreamRef.MEMBER,
-          member("ShardId", Shape.Scalar.STRING, present(), minLength(28), maxLength(65)),
-          member(
+          string("ShardId", present(), minLength(28), maxLength(65)),
+          string(
               "ShardIteratorType",
-              Shape.Scalar.STRING,
               present(),
               oneOf(
                   "AFTER_SEQUENCE_NUMBER",
@@ -39,7 +38,7 @@ public record GetShardIterator(
                   "AT_TIMESTAMP",
                   "AT_SEQUENCE_NUMBER",
                   "TRIM_HORIZON")),
-          member("SequenceNumber", Shape.Scalar.STRING, minLength(21), maxLength(40)));
+          string("SequenceNumber", minLength(21), maxLength(40)));
 
   /** The values of ShardIteratorType. */
   public enum Type {

@@ -6,6 +6,7 @@ import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.protocol.json.Json;
@@ -39,9 +40,8 @@ public record ImportFormat(
   static final Shape.Struct SHAPE =
       Shape.struct(
           "ImportTableInput",
-          member(
-              "InputFormat", Shape.Scalar.STRING, present(), oneOf("DYNAMODB_JSON", "ION", "CSV")),
-          member("InputCompressionType", Shape.Scalar.STRING, oneOf("GZIP", "ZSTD", "NONE")),
+          string("InputFormat", present(), oneOf("DYNAMODB_JSON", "ION", "CSV")),
+          string("InputCompressionType", oneOf("GZIP", "ZSTD", "NONE")),
           member(
               "InputFormatOptions",
               Shape.struct(
@@ -50,7 +50,7 @@ public record ImportFormat(
                       "Csv",
                       Shape.struct(
                           "CsvOptions",
-                          member("Delimiter", Shape.Scalar.STRING, matching("[,;:|\\t ]")),
+                          string("Delimiter", matching("[,;:|\\t ]")),
                           member(
                               "HeaderList",
                               Shape.list(Shape.Scalar.STRING),

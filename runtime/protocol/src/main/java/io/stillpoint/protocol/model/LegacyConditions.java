@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.error.ServiceException;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LegacyConditions {
   private static final Constraint OPERATORS =
-      new Constraint.OneOf(Stream.of(ComparisonOperator.values()).map(Enum::name).toList());
+      Constraint.oneOf(
+          Stream.of(ComparisonOperator.values()).map(Enum::name).toArray(String[]::new));
   private static final Shape.Member OPERANDS =
       member("AttributeValueList", Shape.list(Shape.Attribute.VALUE));
 
@@ -31,7 +33,7 @@ final class LegacyConditions {
               Shape.element(
                   "ExpectedAttributeValue",
                   OPERANDS,
-                  member("ComparisonOperator", Shape.Scalar.STRING, OPERATORS),
+                  string("ComparisonOperator", OPERATORS),
                   member("Exists", Shape.Scalar.BOOLEAN),
                   member("Value", Shape.Attribute.VALUE)),
               Shape.PACKAGE + "ExpectedAttributeValue"));
@@ -46,7 +48,7 @@ final class LegacyConditions {
             Shape.element(
                 "Condition",
                 OPERANDS,
-                member("ComparisonOperator", Shape.Scalar.STRING, Constraint.present(), OPERATORS)),
+                string("ComparisonOperator", Constraint.present(), OPERATORS)),
             Shape.PACKAGE + "Condition"));
   }
 

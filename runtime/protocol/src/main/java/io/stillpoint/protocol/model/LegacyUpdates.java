@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.error.ServiceException;
@@ -24,7 +25,7 @@ final class LegacyUpdates {
           Shape.map(
               Shape.element(
                   "AttributeValueUpdate",
-                  member("Action", Shape.Scalar.STRING, Constraint.oneOf("ADD", "DELETE", "PUT")),
+                  string("Action", Constraint.oneOf("ADD", "DELETE", "PUT")),
                   member("Value", Shape.Attribute.VALUE)),
               Shape.PACKAGE + "AttributeValueUpdate"));
 

@@ -1,7 +1,7 @@
 package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
-import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -19,8 +19,7 @@ import java.util.Objects;
 public record ListBackups(ResourceQuery query, Instant earliest, Instant latest, String type) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
-          "ListBackupsInput",
-          member("BackupType", Shape.Scalar.STRING, oneOf("USER", "SYSTEM", "AWS_BACKUP", "ALL")));
+          "ListBackupsInput", string("BackupType", oneOf("USER", "SYSTEM", "AWS_BACKUP", "ALL")));
 
   public ListBackups {
     if (earliest.isAfter(latest)) {

@@ -5,9 +5,9 @@ import static io.stillpoint.protocol.validation.Constraint.atMost;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +22,9 @@ public record ListStreams(@Nullable TableRef table, @Nullable StreamRef exclusiv
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "ListStreamsInput",
-          member(
-              "TableName",
-              Shape.Scalar.STRING,
-              Constraint.matching(Constraint.NAME_PATTERN),
-              minLength(3),
-              maxLength(255)),
+          Shapes.optionalName("TableName"),
           member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)),
-          member("ExclusiveStartStreamArn", Shape.Scalar.STRING, minLength(37), maxLength(1024)));
+          string("ExclusiveStartStreamArn", minLength(37), maxLength(1024)));
 
   /**
    * Validates and decodes a request body.

@@ -2,13 +2,9 @@ package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Constraint.atLeast;
 import static io.stillpoint.protocol.validation.Constraint.atMost;
-import static io.stillpoint.protocol.validation.Constraint.matching;
-import static io.stillpoint.protocol.validation.Constraint.maxLength;
-import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Shape.member;
 
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +21,7 @@ public record ListTables(@Nullable String exclusiveStartTableName, int limit) {
       Shape.struct(
           "ListTablesInput",
           member("Limit", Shape.Scalar.INTEGER, atLeast(1), atMost(MAX_LIMIT)),
-          member(
-              "ExclusiveStartTableName",
-              Shape.Scalar.STRING,
-              matching(Constraint.NAME_PATTERN),
-              minLength(3),
-              maxLength(255)));
+          Shapes.optionalName("ExclusiveStartTableName"));
 
   /**
    * Validates and decodes a request body.

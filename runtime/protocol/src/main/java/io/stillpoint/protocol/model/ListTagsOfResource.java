@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.validation.Shape.string;
+
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ListTagsOfResource(TableRef table, @Nullable StreamRef stream) {
   private static final Shape.Struct SHAPE =
-      Shape.struct("ListTagsOfResourceInput", Shapes.text("ResourceArn"), Shapes.text("NextToken"));
+      Shape.struct("ListTagsOfResourceInput", string("ResourceArn"), string("NextToken"));
 
   /**
    * Validates and decodes a request body.

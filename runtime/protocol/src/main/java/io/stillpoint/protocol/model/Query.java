@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.validation.Shape.string;
+
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
@@ -47,7 +49,7 @@ public record Query(
           Shapes.START_KEY,
           Shapes.CONSISTENT_READ,
           Shape.member("ScanIndexForward", Shape.Scalar.BOOLEAN),
-          Shapes.text("KeyConditionExpression"),
+          string("KeyConditionExpression"),
           Shapes.FILTER,
           Shapes.PROJECTION,
           Shapes.VALUES,

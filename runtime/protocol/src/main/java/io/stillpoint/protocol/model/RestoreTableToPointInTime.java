@@ -4,7 +4,6 @@ import static io.stillpoint.protocol.validation.Shape.member;
 
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TableNames;
 import java.time.Instant;
@@ -21,12 +20,7 @@ public record RestoreTableToPointInTime(
       Shape.struct(
           "RestoreTableToPointInTimeInput",
           BackupShapes.text("SourceTableArn"),
-          member(
-              "SourceTableName",
-              Shape.Scalar.STRING,
-              Constraint.matching(Constraint.NAME_PATTERN),
-              Constraint.minLength(3),
-              Constraint.maxLength(255)),
+          Shapes.optionalName("SourceTableName"),
           member("UseLatestRestorableTime", Shape.Scalar.BOOLEAN));
 
   /** Validates and decodes a request body, or throws DynamoDB's error. */

@@ -1,8 +1,9 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.validation.Shape.string;
+
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
-import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,12 +42,11 @@ public record RestoreTarget(TableRef table, Map<String, Json> overrides) {
   public static RestoreTarget from(Json.Obj request) {
 
     List<Shape.Member> members =
-        new ArrayList<>(List.of(Shapes.text("BackupArn"), BackupShapes.name("TargetTableName")));
+        new ArrayList<>(List.of(string("BackupArn"), Shapes.name("TargetTableName")));
     Map<String, Json> overrides = new HashMap<>();
     OVERRIDES.forEach(
         (name, member) -> {
-          members.add(
-              Shape.member(name, member.shape(), member.constraints().toArray(Constraint[]::new)));
+          members.add(member.named(name));
           if (request.get(name) != null) {
             overrides.put(member.name(), request.get(name));
           }

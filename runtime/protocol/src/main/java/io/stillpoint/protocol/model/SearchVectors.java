@@ -5,6 +5,7 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.format.entry.VectorEntry;
@@ -49,7 +50,7 @@ public record SearchVectors(
               minLength(1),
               maxLength(VectorSchema.MAX_DIMENSIONS)),
           member("TopK", Shape.Scalar.INTEGER, present(), atLeast(1)),
-          Shapes.text("SearchConditionExpression"),
+          string("SearchConditionExpression"),
           Shapes.PROJECTION,
           Shapes.VALUES,
           Shapes.NAMES,

@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.validation.Constraint;
@@ -18,8 +19,8 @@ public record SseSpecification(boolean enabled, @Nullable String keyId) {
       Shape.struct(
           "SSESpecification",
           member("Enabled", Shape.Scalar.BOOLEAN),
-          member("SSEType", Shape.Scalar.STRING, Constraint.oneOf("AES256", "KMS")),
-          member("KMSMasterKeyId", Shape.Scalar.STRING, Constraint.maxLength(2048)));
+          string("SSEType", Constraint.oneOf("AES256", "KMS")),
+          string("KMSMasterKeyId", Constraint.maxLength(2048)));
 
   /** Decodes the structure, or returns null for null. */
   static @Nullable SseSpecification from(@Nullable Input input) {

@@ -4,6 +4,7 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -20,7 +21,7 @@ import java.util.Objects;
 public record StatementRequest(
     String text, List<Json.Obj> parameters, boolean consistentRead, boolean returnsItemOnFailure) {
   static final Shape.Member STATEMENT =
-      member("Statement", Shape.Scalar.STRING, present(), minLength(1), maxLength(8192));
+      string("Statement", present(), minLength(1), maxLength(8192));
   static final Shape.Member PARAMETERS =
       member("Parameters", Shape.list(Shape.Attribute.VALUE), minLength(1));
 

@@ -3,7 +3,7 @@ package io.stillpoint.protocol.model;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
-import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.validation.Shape;
@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request's reference to a stream, which may not exist. */
 public record StreamRef(TableRef table, String label) {
-  static final Shape.Member MEMBER =
-      member("StreamArn", Shape.Scalar.STRING, present(), minLength(37), maxLength(1024));
+  static final Shape.Member MEMBER = string("StreamArn", present(), minLength(37), maxLength(1024));
   private static final String SEPARATOR = "/stream/";
 
   /**

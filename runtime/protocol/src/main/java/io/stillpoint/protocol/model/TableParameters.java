@@ -1,5 +1,8 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.validation.Constraint.nameOrArn;
+import static io.stillpoint.protocol.validation.Shape.string;
+
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
 import io.stillpoint.protocol.json.Json;
@@ -18,11 +21,7 @@ final class TableParameters {
   private static final Shape.Struct NAME_LENGTH =
       Shape.struct(
           "TableName",
-          Shape.member(
-              "TableName",
-              Shape.Scalar.STRING,
-              Constraint.minLength(3),
-              Shapes.nameOrArn(Constraint.maxLength(255))));
+          string("TableName", Constraint.minLength(3), nameOrArn(Constraint.maxLength(255))));
 
   private TableParameters() {}
 

@@ -11,12 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requested the name or ARN as sent; responses that are keyed by table echo it
  * @param name the table name
- * @param region the ARN's region, or null if a name was sent
  * @param account the ARN's account, or null if a name was sent; a table in another account is
  *     reported as not found
  */
-public record TableRef(
-    String requested, String name, @Nullable String region, @Nullable String account) {
+public record TableRef(String requested, String name, @Nullable String account) {
   public TableRef {
     Objects.requireNonNull(requested, "requested");
     Objects.requireNonNull(name, "name");
@@ -26,8 +24,8 @@ public record TableRef(
   public static TableRef of(String requested) {
     Matcher arn = TableNames.arn(requested);
     return arn == null
-        ? new TableRef(requested, requested, null, null)
-        : new TableRef(requested, arn.group(3), arn.group(1), arn.group(2));
+        ? new TableRef(requested, requested, null)
+        : new TableRef(requested, arn.group(3), arn.group(2));
   }
 
   /**
@@ -47,6 +45,6 @@ public record TableRef(
   /** Returns the reference to a table by its ARN in a region. */
   public static TableRef of(String region, TableDefinition table) {
     String arn = "arn:aws:dynamodb:" + region + ":" + table.account() + ":table/" + table.name();
-    return new TableRef(arn, table.name(), region, table.account());
+    return new TableRef(arn, table.name(), table.account());
   }
 }

@@ -4,9 +4,11 @@ import static io.stillpoint.protocol.validation.Constraint.atLeast;
 import static io.stillpoint.protocol.validation.Constraint.matching;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
+import static io.stillpoint.protocol.validation.Constraint.nameOrArn;
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.validation.Constraint;
 import io.stillpoint.protocol.validation.Shape;
@@ -18,12 +20,12 @@ import io.stillpoint.protocol.validation.Shape;
 final class TableShapes {
   /** The TableName member. {@link TableParameters} checks its presence and length separately. */
   static final Shape.Member TABLE_NAME =
-      member("TableName", Shape.Scalar.STRING, Shapes.nameOrArn(matching(Constraint.NAME_PATTERN)));
+      string("TableName", nameOrArn(matching(Constraint.NAME_PATTERN)));
 
   static final Shape.Member BILLING_MODE =
-      member("BillingMode", Shape.Scalar.STRING, oneOf("PROVISIONED", "PAY_PER_REQUEST"));
+      string("BillingMode", oneOf("PROVISIONED", "PAY_PER_REQUEST"));
   static final Shape.Member TABLE_CLASS =
-      member("TableClass", Shape.Scalar.STRING, oneOf("STANDARD", "STANDARD_INFREQUENT_ACCESS"));
+      string("TableClass", oneOf("STANDARD", "STANDARD_INFREQUENT_ACCESS"));
   static final Shape.Member DELETION_PROTECTION =
       member("DeletionProtectionEnabled", Shape.Scalar.BOOLEAN);
   static final Shape.Member STREAM =
@@ -32,9 +34,8 @@ final class TableShapes {
           Shape.struct(
               "StreamSpecification",
               member("StreamEnabled", Shape.Scalar.BOOLEAN, present()),
-              member(
+              string(
                   "StreamViewType",
-                  Shape.Scalar.STRING,
                   oneOf("NEW_IMAGE", "OLD_IMAGE", "NEW_AND_OLD_IMAGES", "KEYS_ONLY"))));
   static final Shape.Member ENCRYPTION = member("SSESpecification", SseSpecification.SHAPE);
   static final Shape.Member THROUGHPUT = member("ProvisionedThroughput", throughput());
@@ -54,14 +55,14 @@ final class TableShapes {
               member("WriteUnitsPerSecond", Shape.Scalar.LONG, atLeast(1))));
 
   static final Shape.Member ATTRIBUTE_NAME =
-      member("AttributeName", Shape.Scalar.STRING, present(), minLength(1), maxLength(255));
+      string("AttributeName", present(), minLength(1), maxLength(255));
 
   private static final Shape DEFINITIONS =
       Shape.list(
           Shape.element(
               "AttributeDefinition",
               ATTRIBUTE_NAME,
-              member("AttributeType", Shape.Scalar.STRING, present(), oneOf("B", "N", "S"))));
+              string("AttributeType", present(), oneOf("B", "N", "S"))));
 
   static final Shape.Member ATTRIBUTE_DEFINITIONS =
       member("AttributeDefinitions", DEFINITIONS, present());
@@ -69,35 +70,27 @@ final class TableShapes {
 
   /** The key of a table. */
   static final Shape.Member KEY_SCHEMA =
-      keySchema(member("KeyType", Shape.Scalar.STRING, present(), oneOf("HASH", "RANGE")), 2);
+      keySchema(string("KeyType", present(), oneOf("HASH", "RANGE")), 2);
 
   /**
    * An index's KeyType has no enum constraint, because DynamoDB reports a wrong value in a later
    * check.
    */
-  private static final Shape.Member INDEX_KEY_TYPE =
-      member("KeyType", Shape.Scalar.STRING, present());
+  private static final Shape.Member INDEX_KEY_TYPE = string("KeyType", present());
 
   private static final Shape.Member LOCAL_KEY_SCHEMA = keySchema(INDEX_KEY_TYPE, 2);
 
   /** DynamoDB allows four HASH and four RANGE attributes. */
   private static final Shape.Member GLOBAL_KEY_SCHEMA = keySchema(INDEX_KEY_TYPE, 8);
 
-  static final Shape.Member INDEX_NAME =
-      member(
-          "IndexName",
-          Shape.Scalar.STRING,
-          present(),
-          matching(Constraint.NAME_PATTERN),
-          minLength(3),
-          maxLength(255));
+  static final Shape.Member INDEX_NAME = Shapes.name("IndexName");
 
   static final Shape.Member PROJECTION =
       member(
           "Projection",
           Shape.struct(
               "Projection",
-              member("ProjectionType", Shape.Scalar.STRING, oneOf("ALL", "INCLUDE", "KEYS_ONLY")),
+              string("ProjectionType", oneOf("ALL", "INCLUDE", "KEYS_ONLY")),
               member(
                   "NonKeyAttributes",
                   Shape.list(Shape.Scalar.STRING),

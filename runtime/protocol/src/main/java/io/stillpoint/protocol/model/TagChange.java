@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.model;
 
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Constraint;
@@ -27,8 +28,7 @@ public record TagChange(
     List<String> removed,
     Json.Obj body)
     implements TableChange {
-  static final Shape TAGS =
-      Shape.list(Shape.element("Tag", Shapes.text("Key"), Shapes.text("Value")));
+  static final Shape TAGS = Shape.list(Shape.element("Tag", string("Key"), string("Value")));
 
   private static final String CHARACTER = "[\\p{L}\\p{Z}\\p{N}_.:/=+@-]";
   private static final Pattern KEY = Pattern.compile(CHARACTER + "{1,128}");
@@ -36,13 +36,11 @@ public record TagChange(
 
   private static final Shape.Struct TAG_SHAPE =
       Shape.struct(
-          "TagResourceInput",
-          Shapes.text("ResourceArn"),
-          member("Tags", TAGS, Constraint.present()));
+          "TagResourceInput", string("ResourceArn"), member("Tags", TAGS, Constraint.present()));
   private static final Shape.Struct UNTAG_SHAPE =
       Shape.struct(
           "UntagResourceInput",
-          Shapes.text("ResourceArn"),
+          string("ResourceArn"),
           member("TagKeys", Shape.list(Shape.Scalar.STRING), Constraint.present()));
 
   /** Decodes a TagResource body, or throws a {@code ServiceException} with DynamoDB's error. */

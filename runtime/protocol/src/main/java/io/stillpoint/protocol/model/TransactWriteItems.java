@@ -4,11 +4,11 @@ import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,55 +28,42 @@ public record TransactWriteItems(
   /** Maximum number of actions in a transaction. */
   static final int MAX_ACTIONS = 100;
 
-  /** One action. Keys are checked against the key schema once the table is known. */
-  public sealed interface Action {
-    TableRef table();
+  /** What an action does. */
+  public enum Kind {
+    CONDITION_CHECK("ConditionCheck"),
+    PUT("Put"),
+    DELETE("Delete"),
+    UPDATE("Update");
 
-    /** Returns the condition, or null if the action is unconditional. */
-    @Nullable String conditionExpression();
+    private final String member;
 
-    ExpressionAttributes attributes();
+    Kind(String member) {
+      this.member = member;
+    }
 
-    /** Returns whether the cancellation reason for a failed condition includes the current item. */
-    ReturnValuesOnConditionCheckFailure onConditionCheckFailure();
+    /** Returns the name of the request's member for this kind. */
+    public String member() {
+      return member;
+    }
   }
 
-  /** Checks a condition and writes nothing. */
-  public record ConditionCheck(
-      TableRef table,
-      Map<String, AttributeValue> key,
-      @Nullable String conditionExpression,
-      ExpressionAttributes attributes,
-      ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
-      implements Action {}
-
-  /** Puts an item of at most 400 KB. */
-  public record Put(
+  /**
+   * One action. Keys are checked against the key schema once the table is known.
+   *
+   * @param item for a put, an item of at most 400 KB; otherwise only its key
+   * @param updateExpression null except for an update
+   * @param conditionExpression null if the action is unconditional
+   * @param onConditionCheckFailure whether the cancellation reason for a failed condition includes
+   *     the current item
+   */
+  public record Action(
+      Kind kind,
       TableRef table,
       Map<String, AttributeValue> item,
+      @Nullable String updateExpression,
       @Nullable String conditionExpression,
       ExpressionAttributes attributes,
-      ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
-      implements Action {}
-
-  /** Deletes an item. */
-  public record Delete(
-      TableRef table,
-      Map<String, AttributeValue> key,
-      @Nullable String conditionExpression,
-      ExpressionAttributes attributes,
-      ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
-      implements Action {}
-
-  /** Updates an item. */
-  public record Update(
-      TableRef table,
-      Map<String, AttributeValue> key,
-      String updateExpression,
-      @Nullable String conditionExpression,
-      ExpressionAttributes attributes,
-      ReturnValuesOnConditionCheckFailure onConditionCheckFailure)
-      implements Action {}
+      ReturnValuesOnConditionCheckFailure onConditionCheckFailure) {}
 
   public TransactWriteItems {
     actions = List.copyOf(actions);
@@ -85,7 +72,7 @@ public record TransactWriteItems(
   private static final Shape.Struct SHAPE =
       Shape.struct(
           "TransactWriteItemsInput",
-          member("ClientRequestToken", Shape.Scalar.STRING, minLength(1), maxLength(36)),
+          string("ClientRequestToken", minLength(1), maxLength(36)),
           Shapes.CONSUMED_CAPACITY,
           Shapes.COLLECTION_METRICS,
           member(
@@ -94,15 +81,13 @@ public record TransactWriteItems(
                   Shape.element(
                       "TransactWriteItem",
                       action(
-                          "ConditionCheck",
-                          Shapes.KEY,
-                          member("ConditionExpression", Shape.Scalar.STRING, present())),
+                          "ConditionCheck", Shapes.KEY, string("ConditionExpression", present())),
                       action("Put", Shapes.ITEM, Shapes.CONDITION),
                       action("Delete", Shapes.KEY, Shapes.CONDITION),
                       action(
                           "Update",
                           Shapes.KEY,
-                          member("UpdateExpression", Shape.Scalar.STRING, present()),
+                          string("UpdateExpression", present()),
                           Shapes.CONDITION))),
               present(),
               minLength(1),
@@ -136,44 +121,30 @@ public record TransactWriteItems(
   }
 
   private static Action action(Input item) {
-    List<String> given = new ArrayList<>();
-    for (String name : List.of("ConditionCheck", "Put", "Delete", "Update")) {
-      if (item.has(name)) {
-        given.add(name);
-      }
-    }
+    List<Kind> given = Stream.of(Kind.values()).filter(kind -> item.has(kind.member)).toList();
     if (given.size() != 1) {
       throw Input.invalid("TransactItems can only contain one of Check, Put, Update or Delete");
     }
-    Input input = item.requiredStruct(given.get(0));
+    Kind kind = given.get(0);
+    Input input = item.requiredStruct(kind.member);
     Parameters.checkExpressions(
         input,
-        given.get(0).equals("Update")
+        kind == Kind.UPDATE
             ? List.of("UpdateExpression", "ConditionExpression")
             : List.of("ConditionExpression"),
         List.of());
-    TableRef table = input.table("TableName");
-    Map<String, AttributeValue> attributes =
-        input.requiredAttributes(given.get(0).equals("Put") ? "Item" : "Key");
-    String condition = input.text("ConditionExpression");
-    ExpressionAttributes expression = ExpressionAttributes.from(input);
-    ReturnValuesOnConditionCheckFailure onFailure = Parameters.onConditionCheckFailure(input);
-    return switch (given.get(0)) {
-      case "ConditionCheck" ->
-          new ConditionCheck(table, attributes, condition, expression, onFailure);
-      case "Put" -> {
-        Parameters.checkSize(attributes);
-        yield new Put(table, attributes, condition, expression, onFailure);
-      }
-      case "Delete" -> new Delete(table, attributes, condition, expression, onFailure);
-      default ->
-          new Update(
-              table,
-              attributes,
-              input.requiredText("UpdateExpression"),
-              condition,
-              expression,
-              onFailure);
-    };
+    Action action =
+        new Action(
+            kind,
+            input.table("TableName"),
+            input.requiredAttributes(kind == Kind.PUT ? "Item" : "Key"),
+            kind == Kind.UPDATE ? input.requiredText("UpdateExpression") : null,
+            input.text("ConditionExpression"),
+            ExpressionAttributes.from(input),
+            Parameters.onConditionCheckFailure(input));
+    if (kind == Kind.PUT) {
+      Parameters.checkSize(action.item());
+    }
+    return action;
   }
 }

@@ -1,5 +1,7 @@
 package io.stillpoint.protocol.model;
 
+import static io.stillpoint.protocol.validation.Shape.string;
+
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.expression.Expression;
 import io.stillpoint.protocol.json.Json;
@@ -13,18 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key not yet checked against the key schema
  * @param updateExpression null if absent, in which case the request only creates a missing item
- * @param conditionExpression null if absent
  */
 public record UpdateItem(
-    TableRef table,
-    Map<String, AttributeValue> key,
-    @Nullable Expression updateExpression,
-    @Nullable Expression conditionExpression,
-    ExpressionAttributes attributes,
-    ReturnValues returnValues,
-    ReturnConsumedCapacity returnConsumedCapacity,
-    ReturnItemCollectionMetrics returnItemCollectionMetrics,
-    ReturnValuesOnConditionCheckFailure onConditionCheckFailure) {
+    Map<String, AttributeValue> key, @Nullable Expression updateExpression, WriteOptions options) {
 
   private static final Shape.Struct SHAPE =
       Shape.struct(
@@ -38,7 +31,7 @@ public record UpdateItem(
           LegacyConditions.EXPECTED,
           LegacyUpdates.ATTRIBUTE_UPDATES,
           Shapes.CONDITION,
-          Shapes.text("UpdateExpression"),
+          string("UpdateExpression"),
           Shapes.VALUES,
           Shapes.NAMES,
           Shapes.ON_CONDITION_FAILURE);
@@ -56,15 +49,6 @@ public record UpdateItem(
         List.of("UpdateExpression", "ConditionExpression"),
         List.of("AttributeUpdates", "Expected", "ConditionalOperator"));
     Map<String, AttributeValue> key = input.requiredAttributes("Key");
-    return new UpdateItem(
-        input.table("TableName"),
-        key,
-        LegacyUpdates.update(input),
-        LegacyConditions.condition(input),
-        ExpressionAttributes.from(input),
-        input.enumValue("ReturnValues", ReturnValues.class, ReturnValues.NONE),
-        Parameters.consumedCapacity(input),
-        Parameters.collectionMetrics(input),
-        Parameters.onConditionCheckFailure(input));
+    return new UpdateItem(key, LegacyUpdates.update(input), WriteOptions.from(input));
   }
 }

@@ -17,15 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A validated UpdateTable request. A null or unset component leaves that setting unchanged.
- *
- * @param definitions the AttributeDefinitions in request order; they cover the key of any new index
- *     but are not yet checked against the table
- */
+/** A validated UpdateTable request. A null or unset component leaves that setting unchanged. */
 public record UpdateTable(
     TableRef table,
-    Map<String, AttributeValue.Type> definitions,
     @Nullable BillingMode billingMode,
     Throughput throughput,
     @Nullable TableClass tableClass,
@@ -118,7 +112,6 @@ public record UpdateTable(
     Map<String, AttributeValue.Type> definitions = IndexParameters.definitions(input);
     return new UpdateTable(
         input.table("TableName"),
-        definitions,
         billing,
         throughput,
         input.enumValue("TableClass", TableClass.class),

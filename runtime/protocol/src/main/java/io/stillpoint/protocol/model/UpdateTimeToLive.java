@@ -3,6 +3,7 @@ package io.stillpoint.protocol.model;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.present;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
@@ -20,12 +21,7 @@ public record UpdateTimeToLive(TableRef table, String attributeName, boolean ena
               Shape.struct(
                   SPECIFICATION,
                   Shape.member("Enabled", Shape.Scalar.BOOLEAN, present()),
-                  Shape.member(
-                      "AttributeName",
-                      Shape.Scalar.STRING,
-                      present(),
-                      minLength(1),
-                      maxLength(255))),
+                  string("AttributeName", present(), minLength(1), maxLength(255))),
               present()));
 
   /**

@@ -5,6 +5,7 @@ import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
 import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
+import static io.stillpoint.protocol.validation.Shape.string;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
@@ -27,11 +28,7 @@ final class VectorParameters {
           Shape.element(
               "SearchSchemaElement",
               TableShapes.ATTRIBUTE_NAME,
-              member(
-                  "SearchSchemaElementType",
-                  Shape.Scalar.STRING,
-                  present(),
-                  oneOf("HASH", "INLINE_FILTER"))));
+              string("SearchSchemaElementType", present(), oneOf("HASH", "INLINE_FILTER"))));
 
   private static final List<Shape.Member> INDEX =
       List.of(
@@ -43,11 +40,7 @@ final class VectorParameters {
           member("SearchSchema", SEARCH_SCHEMA, minLength(1)),
           TableShapes.PROJECTION,
           member("Dimensions", Shape.Scalar.LONG, present(), atLeast(1)),
-          member(
-              "DistanceFunction",
-              Shape.Scalar.STRING,
-              present(),
-              oneOf("DOT_PRODUCT", "COSINE", "EUCLIDEAN")));
+          string("DistanceFunction", present(), oneOf("DOT_PRODUCT", "COSINE", "EUCLIDEAN")));
 
   static final Shape.Member INDEXES =
       member("VectorIndexes", Shape.list(new Shape.Struct("VectorIndex", true, INDEX)));

@@ -1,7 +1,5 @@
 package io.stillpoint.protocol.validation;
 
-import static java.util.Objects.requireNonNull;
-
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import java.util.ArrayList;
@@ -56,7 +54,7 @@ public final class ConstraintCheck {
       Json value = object.get(member.name());
 
       for (Constraint constraint : member.constraints()) {
-        if (!satisfied(value, constraint)) {
+        if (!constraint.isSatisfiedBy(value)) {
           addViolation(prefix + member.path(), value, member.shape(), constraint);
         }
       }
@@ -101,58 +99,5 @@ public final class ConstraintCheck {
               + "' failed to satisfy constraint: "
               + constraint.message());
     }
-  }
-
-  private static boolean satisfied(@Nullable Json value, Constraint constraint) {
-    if (constraint instanceof Constraint.Present) {
-      return value != null;
-    }
-    if (value == null) {
-      return true;
-    }
-    if (constraint instanceof Constraint.AtLeast bound) {
-      return requireNonNull(WholeNumber.of((Json.Num) value)) >= bound.min();
-    }
-    if (constraint instanceof Constraint.AtMost bound) {
-      return requireNonNull(WholeNumber.of((Json.Num) value)) <= bound.max();
-    }
-    if (constraint instanceof Constraint.MinLength bound) {
-      return length(value) >= bound.min();
-    }
-    if (constraint instanceof Constraint.MaxLength bound) {
-      return length(value) <= bound.max();
-    }
-    if (constraint instanceof Constraint.Matching matching) {
-      return matching.pattern().matcher(((Json.Str) value).value()).matches();
-    }
-    if (constraint instanceof Constraint.OneOf set) {
-      return set.values().contains(((Json.Str) value).value());
-    }
-    if (constraint instanceof Constraint.NameOrArn table) {
-      return TableNames.isArn(((Json.Str) value).value()) || satisfied(value, table.name());
-    }
-    if (constraint instanceof Constraint.MapKeys names) {
-      return ((Json.Obj) value)
-          .members().keySet().stream()
-              .allMatch(name -> allSatisfied(new Json.Str(name), names.constraints()));
-    }
-    return ((Json.Obj) value)
-        .members().values().stream()
-            .allMatch(
-                each -> allSatisfied(each, ((Constraint.MapValues) constraint).constraints()));
-  }
-
-  private static boolean allSatisfied(Json value, List<Constraint> constraints) {
-    return constraints.stream()
-        .allMatch(constraint -> satisfied(value == Json.Null.INSTANCE ? null : value, constraint));
-  }
-
-  private static int length(Json value) {
-    if (value instanceof Json.Str text) {
-      return text.value().length();
-    }
-    return value instanceof Json.Arr array
-        ? array.elements().size()
-        : ((Json.Obj) value).members().size();
   }
 }

@@ -79,6 +79,11 @@ public sealed interface Shape {
     public Member withoutValue() {
       return new Member(name, name, shape, constraints);
     }
+
+    /** Returns a member with the same shape and constraints, but another name. */
+    public Member named(String newName) {
+      return member(newName, shape, constraints.toArray(Constraint[]::new));
+    }
   }
 
   /** The package prefix of class names in DynamoDB's error messages. */
@@ -87,6 +92,10 @@ public sealed interface Shape {
   static Member member(String name, Shape shape, Constraint... constraints) {
     String path = Character.toLowerCase(name.charAt(0)) + name.substring(1);
     return new Member(name, path, shape, List.of(constraints));
+  }
+
+  static Member string(String name, Constraint... constraints) {
+    return member(name, Scalar.STRING, constraints);
   }
 
   /** Returns the shape of a request, or of a structure that is a member of another structure. */

@@ -30,8 +30,8 @@ import io.stillpoint.format.table.TableTags;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
-import io.stillpoint.protocol.model.DescribeTable;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -222,7 +222,7 @@ public final class TableAdmin implements Tables {
   public String describeJson(String account, String name) {
     try {
       return operations
-          .describeTable(account, new DescribeTable(TableRef.of(name)), Deadline.after(TIMEOUT))
+          .describeTable(account, new TableRequest(TableRef.of(name)), Deadline.after(TIMEOUT))
           .utf8();
     } catch (StorageException | ServiceException e) {
       throw new AdminException(Throwables.message(e));

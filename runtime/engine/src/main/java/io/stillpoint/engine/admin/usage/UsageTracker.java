@@ -136,11 +136,6 @@ public final class UsageTracker implements Usage {
   }
 
   @Override
-  public List<Traffic> accounts() {
-    return accounts.traffic(windowSeconds());
-  }
-
-  @Override
   public List<Traffic> accessKeys() {
     return accessKeys.traffic(windowSeconds());
   }

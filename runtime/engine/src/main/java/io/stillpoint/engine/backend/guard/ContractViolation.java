@@ -1,6 +1,5 @@
 package io.stillpoint.engine.backend.guard;
 
-import java.util.Objects;
 
 /**
  * A violation of the storage contract by a backend instance.
@@ -8,9 +7,4 @@ import java.util.Objects;
  * @param instance the instance name
  * @param description a verb phrase whose subject is the instance, such as {@code threw X in read}
  */
-public record ContractViolation(String instance, String description) {
-  public ContractViolation {
-    Objects.requireNonNull(instance, "instance");
-    Objects.requireNonNull(description, "description");
-  }
-}
+public record ContractViolation(String instance, String description) {}

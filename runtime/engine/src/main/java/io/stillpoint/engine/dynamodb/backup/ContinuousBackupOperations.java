@@ -19,9 +19,9 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.model.DescribeContinuousBackups;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.protocol.model.UpdateContinuousBackups;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -63,7 +63,7 @@ final class ContinuousBackupOperations {
   }
 
   private Call describe(Caller caller, Json.Obj json) {
-    TableRef ref = DescribeContinuousBackups.from(json).table();
+    TableRef ref = TableRequest.from(json).table();
     return Call.control(
         List.of(ref),
         (deadline, memory) -> description(find(caller.account(), ref, deadline), Duration.ZERO));

@@ -16,6 +16,7 @@ import io.stillpoint.protocol.model.ReturnItemCollectionMetrics;
 import io.stillpoint.protocol.model.ReturnValues;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.WriteOptions;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -24,41 +25,34 @@ import java.util.concurrent.CompletionStage;
  * Runs a parsed PutItem, UpdateItem or DeleteItem request and builds the response, which has the
  * same shape for all three.
  */
-record SingleWriteCall(
-    DataPlane engine,
-    String account,
-    TableRef table,
-    ItemAction action,
-    ReturnValues returnValues,
-    ReturnConsumedCapacity returnCapacity,
-    ReturnItemCollectionMetrics returnMetrics)
+record SingleWriteCall(DataPlane engine, String account, ItemAction action, WriteOptions options)
     implements Call {
 
   @Override
   public List<TableRef> tables() {
-    return List.of(table);
+    return List.of(options.table());
   }
 
   @Override
   public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
     return engine
         .writer()
-        .write(account, table, action, needsOldImage(), deadline)
+        .write(account, options.table(), action, needsOldImage(), deadline)
         .thenCompose(result -> response(result, deadline));
   }
 
   private CompletionStage<Bytes> response(WriteResult result, Deadline deadline) {
     JsonWriter out = new JsonWriter(64).object();
-    StoredItem attributes = result.returned(returnValues);
+    StoredItem attributes = result.returned(options.returnValues());
     if (attributes != null) {
       out.name("Attributes").raw(attributes.json());
     }
-    CapacityReport capacity = new CapacityReport(returnCapacity);
-    capacity.addWrite(table, CapacityUnits.Access.WRITE, result);
+    CapacityReport capacity = new CapacityReport(options.returnConsumedCapacity());
+    capacity.addWrite(options.table(), CapacityUnits.Access.WRITE, result);
     capacity.writeObject(out);
-    if (returnMetrics == ReturnItemCollectionMetrics.SIZE) {
+    if (options.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
       CollectionMetrics metrics = new CollectionMetrics(engine.collections());
-      metrics.add(table, result);
+      metrics.add(options.table(), result);
       return metrics
           .measure(deadline)
           .thenApply(
@@ -71,6 +65,7 @@ record SingleWriteCall(
   }
 
   private boolean needsOldImage() {
-    return returnValues == ReturnValues.ALL_OLD || returnCapacity != ReturnConsumedCapacity.NONE;
+    return options.returnValues() == ReturnValues.ALL_OLD
+        || options.returnConsumedCapacity() != ReturnConsumedCapacity.NONE;
   }
 }

@@ -17,7 +17,7 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.Throughput.Units;
 import io.stillpoint.protocol.json.JsonWriter;
-import java.math.BigDecimal;
+import io.stillpoint.protocol.model.TableRef;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +38,7 @@ final class DescriptionWriter {
     this.out = out;
     this.table = table;
     this.sizes = sizes;
-    this.arn = arn(region, table.definition().account(), table.name());
-  }
-
-  static String arn(String region, String account, String table) {
-    return "arn:aws:dynamodb:" + region + ":" + account + ":table/" + table;
+    this.arn = TableRef.of(region, table.definition()).requested();
   }
 
   /**
@@ -89,7 +85,7 @@ final class DescriptionWriter {
   private void schema() {
     attributeDefinitions();
     keySchema(table.definition().key());
-    out.name("CreationDateTime").value(seconds(table.definition().created()));
+    out.time("CreationDateTime", table.definition().created());
     indexes("LocalSecondaryIndexes", IndexDefinition.Kind.LOCAL);
     indexes("GlobalSecondaryIndexes", IndexDefinition.Kind.GLOBAL);
     indexes("VectorIndexes", IndexDefinition.Kind.VECTOR);
@@ -130,7 +126,7 @@ final class DescriptionWriter {
   /** Writes a time given in epoch milliseconds, unless it is 0. */
   private void time(String member, long millis) {
     if (millis != 0) {
-      out.name(member).value(seconds(Instant.ofEpochMilli(millis)));
+      out.time(member, Instant.ofEpochMilli(millis));
     }
   }
 
@@ -239,9 +235,5 @@ final class DescriptionWriter {
       out.endArray();
     }
     out.endObject();
-  }
-
-  private static BigDecimal seconds(Instant instant) {
-    return BigDecimal.valueOf(instant.toEpochMilli(), 3);
   }
 }

@@ -31,13 +31,12 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.CreateTable;
-import io.stillpoint.protocol.model.DeleteTable;
-import io.stillpoint.protocol.model.DescribeTable;
 import io.stillpoint.protocol.model.ListTables;
 import io.stillpoint.protocol.model.NewIndex;
 import io.stillpoint.protocol.model.TableChange;
 import io.stillpoint.protocol.model.TableClass;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.protocol.model.TagChange;
 import io.stillpoint.protocol.model.UpdateTable;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
@@ -236,7 +235,7 @@ public final class TableOperations {
   }
 
   /** Describes a table in any status. The sizes may be cached. */
-  public Bytes describeTable(String account, DescribeTable request, Deadline deadline) {
+  public Bytes describeTable(String account, TableRequest request, Deadline deadline) {
     TableInfo table = find(account, request.table(), deadline);
     return description("Table", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
   }
@@ -328,7 +327,7 @@ public final class TableOperations {
   }
 
   /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
-  public Bytes deleteTable(String account, DeleteTable request, Deadline deadline) {
+  public Bytes deleteTable(String account, TableRequest request, Deadline deadline) {
     while (true) {
       try {
         return delete(find(account, request.table(), deadline), deadline);

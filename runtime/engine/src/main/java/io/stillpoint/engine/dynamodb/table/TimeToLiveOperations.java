@@ -10,8 +10,8 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.JsonWriter;
-import io.stillpoint.protocol.model.DescribeTimeToLive;
 import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public record TimeToLiveOperations(TableOperations tables) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** Reports ENABLING until the backfill is complete. Disabling takes effect at once. */
-  public Bytes describe(String account, DescribeTimeToLive request, Deadline deadline) {
+  public Bytes describe(String account, TableRequest request, Deadline deadline) {
     Optional<TimeToLive> ttl = find(account, request.table(), deadline);
     JsonWriter out = new JsonWriter().object().name("TimeToLiveDescription").object();
     out.member("AttributeName", ttl.map(TimeToLive::attribute).orElse(null));

@@ -37,15 +37,8 @@ final class RequestDigest {
   }
 
   private void add(TransactWriteItems.Action action) {
-    if (action instanceof TransactWriteItems.Put put) {
-      add("Put").add(put.item()).add("");
-    } else if (action instanceof TransactWriteItems.Update update) {
-      add("Update").add(update.key()).add(update.updateExpression());
-    } else if (action instanceof TransactWriteItems.Delete delete) {
-      add("Delete").add(delete.key()).add("");
-    } else if (action instanceof TransactWriteItems.ConditionCheck check) {
-      add("ConditionCheck").add(check.key()).add("");
-    }
+    add(action.kind().member()).add(action.item());
+    add(action.updateExpression() == null ? "" : action.updateExpression());
     add(action.table().name());
     add(action.conditionExpression() == null ? "" : action.conditionExpression());
     Map<String, String> names = new TreeMap<>(action.attributes().names());

@@ -62,22 +62,17 @@ public record TransactWriteItemsOperation(DataPlane engine) implements Operation
 
   private ItemAction bind(TransactWriteItems.Action action) {
     RequestExpressions binder = engine.binder(action.attributes());
-    UpdateProgram program =
-        action instanceof TransactWriteItems.Update update
-            ? binder.update(Expression.of(update.updateExpression()))
-            : null;
+    UpdateProgram program = binder.update(Expression.of(action.updateExpression()));
     Precondition precondition =
         binder.precondition(
             Expression.of(action.conditionExpression()), action.onConditionCheckFailure());
     binder.requireAllUsed();
-    if (action instanceof TransactWriteItems.Put put) {
-      return new PutAction(StoredItem.of(put.item()), precondition);
-    } else if (action instanceof TransactWriteItems.Update update) {
-      return new UpdateAction(update.key(), program, precondition);
-    } else if (action instanceof TransactWriteItems.Delete delete) {
-      return new DeleteAction(delete.key(), precondition);
-    }
-    return new CheckAction(((TransactWriteItems.ConditionCheck) action).key(), precondition);
+    return switch (action.kind()) {
+      case PUT -> new PutAction(StoredItem.of(action.item()), precondition);
+      case UPDATE -> new UpdateAction(action.item(), program, precondition);
+      case DELETE -> new DeleteAction(action.item(), precondition);
+      case CONDITION_CHECK -> new CheckAction(action.item(), precondition);
+    };
   }
 
   private CompletionStage<Bytes> response(

@@ -23,9 +23,8 @@ import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.Parsed;
 import io.stillpoint.protocol.model.CreateTable;
-import io.stillpoint.protocol.model.DeleteTable;
-import io.stillpoint.protocol.model.DescribeTable;
 import io.stillpoint.protocol.model.ListTables;
+import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.protocol.model.UpdateTable;
 import java.time.Duration;
 import java.util.HashMap;
@@ -170,7 +169,7 @@ public final class TestEngine implements AutoCloseable {
         parseResponse(
                 operations.describeTable(
                     ACCOUNT,
-                    DescribeTable.from(parse("{\"TableName\":\"" + table + "\"}")),
+                    TableRequest.from(parse("{\"TableName\":\"" + table + "\"}")),
                     deadline()))
             .get("Table");
   }
@@ -183,7 +182,7 @@ public final class TestEngine implements AutoCloseable {
   public Json.Obj delete(String table) {
     return parseResponse(
         operations.deleteTable(
-            ACCOUNT, DeleteTable.from(parse("{\"TableName\":\"" + table + "\"}")), deadline()));
+            ACCOUNT, TableRequest.from(parse("{\"TableName\":\"" + table + "\"}")), deadline()));
   }
 
   public String list(String request) {
