@@ -360,6 +360,8 @@ class DisasterRecoveryTest {
     await("it serves", () -> copy.engine.list("{}").contains("Music"));
     copy.saver.run();
     assertContains("another copy of this deployment", copy.saver.problem());
+    assertContains(
+        ".owner* in " + copy.context.stores().settings().store().directory(), copy.saver.problem());
     copy.service.delete(copy.context.catalog().list().get(0).info());
     copy.backups.create(ACCOUNT, "Music", "second", 0);
     await(

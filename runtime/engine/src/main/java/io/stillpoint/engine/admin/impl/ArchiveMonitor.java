@@ -5,6 +5,8 @@ import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
@@ -50,6 +52,9 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
         archives.status().stream()
             .filter(
                 status -> !status.problem().isEmpty() || status.lag().abs().compareTo(MAX_LAG) > 0)
+            .collect(Collectors.groupingBy(ContinuousBackups.Status::problem))
+            .values()
+            .stream()
             .map(ArchiveMonitor::warning)
             .collect(Collectors.joining(" "));
     return warnings.isEmpty()
@@ -57,7 +62,11 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
         : new Result(Result.Status.WARN, warnings);
   }
 
-  private static String warning(ContinuousBackups.Status status) {
+  /** Names only the worst of the tables that share a problem, because there may be thousands. */
+  private static String warning(List<ContinuousBackups.Status> alike) {
+    var status = Collections.max(alike, Comparator.comparing(each -> each.lag().abs()));
+    String count =
+        alike.size() == 1 ? "" : "Of " + alike.size() + " affected tables, this is the worst. ";
     String state =
         status.lag().isNegative()
             ? " s ahead of this server's clock. "
@@ -67,6 +76,7 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
             + "' is "
             + status.lag().abs().toSeconds()
             + state
+            + count
             + status.problem())
         .strip();
   }

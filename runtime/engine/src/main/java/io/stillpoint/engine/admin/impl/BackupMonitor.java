@@ -99,6 +99,8 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   public Result execute() {
     Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
     problems.add(service.stores().problem());
+    // The saver often fails for a cause that is listed already.
+    problems.removeIf(saver.problem()::endsWith);
     problems.add(saver.problem());
     try {
       problems.addAll(failures(service, registry, BackupJob.Kind.BACKUP));

@@ -78,6 +78,11 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
     return decrypted.get().or(() -> store.get(key).map(plain -> requireAllowed(key, plain)));
   }
 
+  @Override
+  public String toString() {
+    return store.toString();
+  }
+
   private InputStream requireAllowed(String key, Bytes plain) {
     if (!allowUnencrypted) {
       throw misconfigured(

@@ -93,10 +93,10 @@ public final class StoreOwner {
     if (!stored.isEmpty() && !stored.equals(own) && numberOf(stored) >= numberOf(own)) {
       recheck = null;
       throw new BackupException(
-          ("The backup store was last used by another copy of this deployment, or the metadata store"
-                  + " was restored. This server writes no backups or archives there. If it is a copy,"
-                  + " set another store= in %s. Otherwise stop any copy, and delete %s* in the store.")
-              .formatted(BackupSettings.FILE, fileOf(deployment)),
+          ("Backups and archives have stopped: the home instance was restored, or another copy of"
+                  + " this deployment has used the backup store. To resume, stop any copy and delete"
+                  + " %s* in %s. If this server is the copy, set another store= in %s instead.")
+              .formatted(fileOf(deployment), store, BackupSettings.FILE),
           true,
           null);
     }

@@ -46,7 +46,12 @@ record FileChain(String name, String last, long versions) {
     Deque<ArchiveFile> files = new ArrayDeque<>();
     for (String id = last; !id.isEmpty(); id = files.getFirst().previous()) {
       if (!stored.containsKey(id)) {
-        throw new BackupException("The file " + folder + "*-" + id + ".gz is missing.");
+        throw new BackupException(
+            "The file "
+                + folder
+                + "*-"
+                + id
+                + ".gz is missing. If the store has moved, copy its files again.");
       }
       files.addFirst(stored.remove(id));
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Stores objects under keys such as {@code a/b/c}. Methods block and throw {@link BackupException},
- * also for a key that would leave the store. Thread-safe.
+ * also for a key that would leave the store. {@code toString} gives the location. Thread-safe.
  */
 public interface BackupStore {
   /** The key of an object and its size in bytes. */
