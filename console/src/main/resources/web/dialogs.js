@@ -10,6 +10,9 @@ export const close = () => showDialog(null);
 export class Form extends Component {
   async submit(event) {
     event.preventDefault();
+    // The fields are disabled only at the next redraw.
+    if (this.submitting) return;
+    this.submitting = true;
     const fields = new FormData(event.target);
     this.setState({ busy: true, error: null });
     try {
@@ -17,6 +20,7 @@ export class Form extends Component {
     } catch (error) {
       this.setState({ error: error.message });
     }
+    this.submitting = false;
     this.setState({ busy: false });
   }
 

@@ -34,5 +34,11 @@ export function measurement({ name, value }) {
   return name.endsWith('_seconds') ? duration(value) : count(value);
 }
 
+/** Control characters, spaces without width, and characters that change the direction of the text around them. */
+const INVISIBLE = /[\0-\x1f\x7f-\x9f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060\u2066-\u2069\ufeff]/g;
+
+export const visible = (text) =>
+  text.replace(INVISIBLE, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 /** Names a table, with its account unless that is the default account. */
 export const tableName = (account, table) => (/^0*$/.test(account) ? table : `${account}/${table}`);

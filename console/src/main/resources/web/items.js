@@ -14,10 +14,7 @@ const MAX_JSON_LENGTH = 2000;
 const LIMITS = [PAGE_SIZE, 1000, 1000, 1000];
 const ENOUGH_CHARACTERS = 500_000;
 
-/** Control characters, and those that change the direction of the text around them. */
-const INVISIBLE = /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
-
-const visible = (text) => text.replace(INVISIBLE, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const { visible } = format;
 const shorten = (text, length) => (text.length > length ? `${text.slice(0, length)}…` : text);
 const selectAll = (name) => `SELECT * FROM "${name}"`;
 

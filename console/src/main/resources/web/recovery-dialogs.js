@@ -3,11 +3,13 @@
 import { Form, close } from './dialogs.js';
 import * as format from './format.js';
 import { post, resources, showDialog } from './store.js';
-import { Component, button, el, facts, h, notice } from './ui.js';
+import { Component, button, caption, el, facts, h, notice } from './ui.js';
 
 const LATEST = 'latest';
 const TIME_SYNTAX = String.raw`latest|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,3})?Z`;
-const NOT_RESTORED = 'A restore creates a new table with the same keys and indexes, but without tags, a stream or TTL.';
+const NOT_RESTORED = 'A restore creates a new table with the same keys and indexes, but without tags, a stream, TTL, '
+  + 'deletion protection or point-in-time recovery.';
+const SEVERAL_PERIODS = 'The table was re-created, or its recovery interrupted. "latest" uses the last period.';
 
 /** Runs a shell command with operands and options. */
 const run = (command, operands, options) => post(`recovery/${command}`, { operands, ...options }).then(close);
@@ -124,6 +126,9 @@ class RestoreToTime extends Component {
     const outside = !Number.isNaN(millis) && !windows.some(({ from, to }) => from <= millis && millis <= to);
     return restoreForm(`Restore ${name} to a time`, name, name, { account, time },
       timeline(windows, slider),
+      // On a line of 35 days, a gap of minutes is invisible.
+      windows.length > 1 && el('div', notice('warn', SEVERAL_PERIODS),
+        windows.map(({ from, to }) => caption(`${format.time(from + 999)} to ${format.time(to)}`))),
       el('label.field', 'Time in UTC', el('input', {
         name: 'time',
         value: time,

@@ -10,7 +10,7 @@ const serverRow = (server) => el('.task.wide', { key: server.id },
     `Version ${server.version}`,
     caption(server.address || 'No endpoint'),
     caption(`Last contact ${format.time(server.lastContact)}`),
-    server.findings.map(problem)));
+    server.health === 'UNREACHABLE' ? problem('It has stopped reporting.') : server.findings.map(problem)));
 
 /** Compares the bundles of the servers, and lists first those that differ. */
 function bundles(servers) {

@@ -11,7 +11,7 @@ import { badge, button, caption, card, chip, el, empty, facts, h, notice, table,
 
 const INDEX_KINDS = { GlobalSecondaryIndexes: 'Global', LocalSecondaryIndexes: 'Local', VectorIndexes: 'Vector' };
 
-const chips = (texts) => (texts.length === 0 ? 'None' : texts.map((text) => [chip(text), ' ']));
+const chips = (texts) => (texts.length === 0 ? 'None' : texts.map((text) => [chip(format.visible(text)), ' ']));
 
 /** Shows the attributes of the table's or an index's key that have a role, such as HASH. */
 function key(description, owner, role) {
@@ -31,7 +31,7 @@ function capacity({ ProvisionedThroughput: provisioned, OnDemandThroughput: maxi
 function indexDetails(index) {
   if (!index.VectorAttribute) return index.ProvisionedThroughput && caption(capacity(index));
   const dimensions = format.plural(index.Dimensions, 'dimension');
-  return caption(index.VectorAttribute.AttributeName, dimensions, format.words(index.DistanceFunction));
+  return caption(format.visible(index.VectorAttribute.AttributeName), dimensions, format.words(index.DistanceFunction));
 }
 
 function indexes(description) {
@@ -43,7 +43,7 @@ function indexes(description) {
     'Partition key': (index) => key(description, index, 'HASH'),
     'Sort key': (index) => key(description, index, 'RANGE'),
     Projection: ({ Projection }) =>
-      [format.words(Projection.ProjectionType), caption(Projection.NonKeyAttributes?.join(', '))],
+      [format.words(Projection.ProjectionType), caption(Projection.NonKeyAttributes?.map(format.visible).join(', '))],
     '#Items': (index) => format.count(index.ItemCount),
     '#Size': (index) => format.bytes(index.IndexSizeBytes),
   }));
@@ -65,7 +65,7 @@ function definition({ description, settings }) {
       ['Stream', description.StreamSpecification?.StreamEnabled
         ? format.words(description.StreamSpecification.StreamViewType) : 'Off'],
       ['Point-in-time recovery', settings.recoveryDays > 0 ? format.plural(settings.recoveryDays, 'day') : 'Off'],
-      ['Time to live', settings.ttlAttribute ? chip(settings.ttlAttribute) : 'Off'],
+      ['Time to live', settings.ttlAttribute ? chips([settings.ttlAttribute]) : 'Off'],
       ['Deletion protection', description.DeletionProtectionEnabled ? 'On' : 'Off'],
       ['Tags', chips(Object.entries(settings.tags).map((tag) => tag.join('=')))],
     ])));

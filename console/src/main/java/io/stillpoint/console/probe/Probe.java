@@ -37,13 +37,19 @@ public final class Probe<T> {
    * Starts a read, unless one is running or finished less than {@code maxAge} ago. Does not block.
    */
   public synchronized Reading<T> read(Duration maxAge) {
-    if (latest == null
-        || (latest.isDone() && System.nanoTime() - finishedNanos >= maxAge.toNanos())) {
+    if (latest == null || hasExpired(maxAge)) {
       FutureTask<T> next = new FutureTask<>(this::readSource);
       Threads.start("stillpoint-probe", next);
       latest = next;
     }
     return new Reading<>(name, latest);
+  }
+
+  /** Returns whether the latest read finished at least {@code maxAge} ago. */
+  public synchronized boolean hasExpired(Duration maxAge) {
+    return latest != null
+        && latest.isDone()
+        && System.nanoTime() - finishedNanos >= maxAge.toNanos();
   }
 
   private T readSource() {
@@ -73,7 +79,9 @@ public final class Probe<T> {
         throw new AdminException(String.valueOf(e.getCause().getMessage()));
       } catch (TimeoutException e) {
         throw new AdminException(
-            "Timed out reading '" + name + "'. A database may be unresponsive.");
+            "Timed out reading '"
+                + name
+                + "'. A database or the backup store may be unresponsive.");
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new AdminException("Interrupted while reading '" + name + "'.");

@@ -98,7 +98,10 @@ final class StatusApi {
   Object read(String resource) {
     Matcher ofTable = OF_TABLE.matcher(resource);
     if (ofTable.matches()) {
-      return readOfTable(ofTable.group(1), ofTable.group(2), ofTable.group(3));
+      // Clients choose these names, so their probes must not accumulate.
+      probes.values().removeIf(probe -> probe.hasExpired(MAX_AGE));
+      return probe(
+          resource, () -> readOfTable(ofTable.group(1), ofTable.group(2), ofTable.group(3)));
     }
     if (resource.startsWith(BACKUP_SEARCH)) {
       return searchBackups(resource.substring(BACKUP_SEARCH.length()).toLowerCase(Locale.ROOT));

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.files.BackupReader;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +44,11 @@ public final class BackupCatalog {
    * The numbers of catalog entries that a sync changed, and one message for each unusable folder.
    */
   public record SyncResult(int added, int removed, List<String> problems) {}
+
+  private record Decoded(String key, long revision, BackupInfo info) {}
+
+  /** By row key. Decoding dominates a listing, which metrics and the console repeat often. */
+  private final Map<String, Decoded> decoded = new ConcurrentHashMap<>();
 
   private final Metadata metadata;
   private final JobRecords jobs;
@@ -73,8 +80,20 @@ public final class BackupCatalog {
   }
 
   private List<BackupInfo> rows(String location, String prefix) {
-    return metadata.list(
-        COLLECTION, key(location, prefix), row -> BackupInfo.read(JsonFields.parse(row.value())));
+    List<Decoded> rows = metadata.list(COLLECTION, key(location, prefix), this::decode);
+    if (prefix.equals(BackupInfo.ROOT)) {
+      decoded.keySet().retainAll(rows.stream().map(Decoded::key).collect(Collectors.toSet()));
+    }
+    return rows.stream().map(Decoded::info).toList();
+  }
+
+  private Decoded decode(VersionedRow row) {
+    return decoded.compute(
+        row.key(),
+        (key, known) ->
+            known != null && known.revision() == row.revision()
+                ? known
+                : new Decoded(key, row.revision(), BackupInfo.read(JsonFields.parse(row.value()))));
   }
 
   /** Returns the backups of all accounts, oldest first. */

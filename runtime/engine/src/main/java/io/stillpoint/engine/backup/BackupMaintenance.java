@@ -32,6 +32,7 @@ public final class BackupMaintenance {
   private static final long SYNC_WAIT_SECONDS = 4;
 
   private final BackupContext context;
+  private final BackupCatalog catalog;
   private final BackupScheduler scheduler;
   private final Scheduler executor;
   private volatile @Nullable StoreLocation synced;
@@ -41,6 +42,7 @@ public final class BackupMaintenance {
 
   BackupMaintenance(BackupContext context, BackupScheduler scheduler) {
     this.context = context;
+    catalog = context.catalog();
     this.scheduler = scheduler;
     executor = new Scheduler(context.backends().clock(), "backup-maintenance", 1);
     executor.repeat(this::run, INITIAL_DELAY, INTERVAL);
@@ -51,14 +53,14 @@ public final class BackupMaintenance {
     return problems;
   }
 
-  /** Returns the backups that the catalog lists now, without waiting for the store. */
-  public List<BackupCatalog.Backup> knownBackups() {
-    return context.catalog().list();
+  /** Returns the catalog as it is now, without waiting for the store. Always the same instance. */
+  public BackupCatalog catalog() {
+    return catalog;
   }
 
   /** Makes the catalog match the store, on the calling thread. */
   public BackupCatalog.SyncResult sync() {
-    return context.catalog().sync(true);
+    return catalog.sync(true);
   }
 
   private void run() {
@@ -95,7 +97,7 @@ public final class BackupMaintenance {
   private void syncOnce() {
     StoreLocation location = context.stores().settings().store();
     if (!location.equals(synced)) {
-      context.catalog().sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
+      catalog.sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
       synced = location;
     }
   }

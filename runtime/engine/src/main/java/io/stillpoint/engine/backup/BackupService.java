@@ -200,7 +200,7 @@ public final class BackupService implements AutoCloseable {
   /** Returns the catalog. Waits briefly if this server has not yet compared it with the store. */
   public BackupCatalog catalog() {
     maintenance.awaitFirstSync();
-    return context.catalog();
+    return maintenance.catalog();
   }
 
   public BackupStores stores() {

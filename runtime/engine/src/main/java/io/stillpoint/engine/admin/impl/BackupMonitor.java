@@ -85,7 +85,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   }
 
   private Map<TableId, Instant> latestBackups() {
-    return service.maintenance().knownBackups().stream()
+    return service.maintenance().catalog().list().stream()
         .map(BackupCatalog.Backup::info)
         .filter(info -> info.origin() != null)
         .collect(

@@ -44,17 +44,17 @@ public final class ItemAdmin implements Items {
 
   @Override
   public String select(Query query) {
-    Bytes body =
-        new JsonWriter()
-            .object()
-            .member("Statement", query.statement())
-            .member("Limit", query.limit())
-            .member("NextToken", query.nextToken())
-            .endObject()
-            .toBytes();
     String table = "";
     Result result = Result.FAILED;
     try {
+      Bytes body =
+          new JsonWriter()
+              .object()
+              .member("Statement", query.statement())
+              .member("Limit", query.limit())
+              .member("NextToken", query.nextToken())
+              .endObject()
+              .toBytes();
       BoundStatement statement =
           statements.bind(ExecuteStatement.from(JsonFields.parse(body).object()).statement());
       table = statement.table().name();
@@ -65,7 +65,7 @@ public final class ItemAdmin implements Items {
       String page = send(new Caller(query.account(), "localhost", GRANT, query.address()), body);
       result = Result.DONE;
       return page;
-    } catch (ServiceException e) {
+    } catch (ServiceException | IllegalArgumentException e) {
       throw new AdminException(String.valueOf(e.getMessage()));
     } finally {
       new AuditEvent(new Actor("console", query.user(), query.address()), OPERATION, table, result)

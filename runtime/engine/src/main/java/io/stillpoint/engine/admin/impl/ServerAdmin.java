@@ -131,7 +131,7 @@ public final class ServerAdmin implements Servers {
       // Purges expired rows, and fails before the health checks run if the store is unavailable.
       rows.listExcept(id, Deadline.after(TIMEOUT));
       Summary self = describeSelf();
-      boolean soon = self.health().equals("FAILED") && quickReports > 0;
+      boolean soon = (self.health().equals("FAILED") || healthSource == null) && quickReports > 0;
       quickReports = soon ? quickReports - 1 : 0;
       nextReport = registry.clock().after(soon ? Duration.ZERO : REPORT_INTERVAL);
       rows.put(self, Deadline.after(TIMEOUT));
@@ -144,7 +144,9 @@ public final class ServerAdmin implements Servers {
     HealthSource source = healthSource;
     Health health =
         source == null
-            ? new Health("WARNING", List.of("The console bundle is not running."))
+            ? new Health(
+                address().isEmpty() ? "FAILED" : "WARNING",
+                List.of("The console bundle is not running."))
             : source.health();
     Map<String, String> bundles = new TreeMap<>();
     for (Bundle bundle : context.getBundles()) {

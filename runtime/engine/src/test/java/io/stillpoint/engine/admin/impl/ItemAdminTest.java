@@ -32,6 +32,7 @@ class ItemAdminTest {
   void passesOnlySelectsAndWithReadOnlyRole() {
     assertThrows(
         AdminException.class, () -> run("DELETE FROM Music WHERE pk = 1"), "[OPS-14/read-only]");
+    assertThrows(AdminException.class, () -> run("SELECT * FROM Music WHERE pk = '\ud800'"));
     run("SELECT * FROM Music");
     assertEquals(List.of(Role.READ_ONLY, "released"), events);
   }
