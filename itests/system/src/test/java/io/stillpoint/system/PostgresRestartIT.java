@@ -164,6 +164,7 @@ class PostgresRestartIT {
   /** While the bundle is stopped, its tables return 503 and it holds no database sessions. */
   @Test
   @Tag("RT-4")
+  @Tag("slow")
   void restartsBundleInRunningServer(@TempDir Path data) throws Exception {
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {

@@ -110,6 +110,7 @@ class BuiltServerIT {
 
   @Test
   @Tag("OPS-8")
+  @Tag("slow")
   void deletesPartialExportOnShutdown() throws Exception {
     StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0");
     String endpoint = endpoint(server);
@@ -156,6 +157,7 @@ class BuiltServerIT {
   /** A client selects its own garbage collector and would fail to start with a second one. */
   @Test
   @Tag("OPS-2")
+  @Tag("slow")
   void appliesJavaOptionsOnlyToServer() throws Exception {
     stillpoint.environment("STILLPOINT_JAVA_OPTS", "-XX:+UseG1GC -Xmx300m");
     StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0");
@@ -169,6 +171,7 @@ class BuiltServerIT {
   /** Standard error is a full pipe with no reader. */
   @Test
   @Tag("OPS-8")
+  @Tag("slow")
   void stopsWhileTerminalIsBlocked() throws Exception {
     Path etc = Files.createDirectories(folder.resolve("d/etc"));
     Files.writeString(etc.resolve("io.stillpoint.sqlite-a.cfg"), "instance=local\nmemory=true\n");

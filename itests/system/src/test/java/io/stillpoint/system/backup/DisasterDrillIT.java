@@ -30,6 +30,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 @Tag("BKP-2")
 @Tag("BKP-5")
+@Tag("slow")
 class DisasterDrillIT {
   private static final String FILE = "io.stillpoint.backup.cfg";
 
@@ -58,7 +59,6 @@ class DisasterDrillIT {
   }
 
   @Test
-  @Tag("slow")
   void recoversFromDirectory() throws Exception {
     drill(
         List.of(

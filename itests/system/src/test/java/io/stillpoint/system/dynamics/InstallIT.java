@@ -111,6 +111,7 @@ class InstallIT {
 
   @Test
   @Tag("speed")
+  @Tag("slow")
   void reinstallsBackendUnderLoad() throws Exception {
     install();
     assertEquals(

@@ -26,6 +26,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * full disk, and acknowledging a write whose sync failed.
  */
 @Tag("OPS-9")
+@Tag("slow")
 class DiskIT {
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
   private static final String TABLE = "load";
@@ -63,7 +64,6 @@ class DiskIT {
   }
 
   @Test
-  @Tag("slow")
   void reportsNoexecCacheFolder(@TempDir Path data) throws Exception {
     assumeMounts();
     Path cache = Files.createDirectory(data.resolve("cache"));
@@ -81,7 +81,6 @@ class DiskIT {
   }
 
   @Test
-  @Tag("slow")
   void refusesToStartOnReadOnlyDiskAndKeepsData(@TempDir Path data) throws Exception {
     assumeMounts();
     try (ServerProcess server = ServerProcess.start(data);
@@ -112,7 +111,6 @@ class DiskIT {
   }
 
   @Test
-  @Tag("slow")
   void doesNotAcknowledgeFailedSync(@TempDir Path data, @TempDir Path scratch) throws Exception {
     Path source =
         Path.of(System.getProperty("stillpoint.root"), "sqlite-bundle/src/test/c/failing-sync.c");

@@ -116,13 +116,14 @@ abstract class KeyspaceCases extends ContractTest {
   @Tag("DROP-3")
   void dropsCqlTableOfLargeTable() {
     StoredTable table = createTable("Large");
-    // Partitions this dense in one segment look like the start of a large table.
+    // Partitions this dense in one segment look like the start of a large table. A slow node
+    // cuts the first attempt short, so there are several pages.
     KeyRange.Segment segment = new KeyRange.Segment(0, 100);
     List<Entry> entries =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> key("p" + i, ""))
             .filter(segment::contains)
-            .limit(510)
+            .limit(1_510)
             .map(key -> new Entry(key, WriteId.fresh(), text("x")))
             .toList();
     storage().load(table.at(), Spaces.ITEMS, entries, Deadline.after(TIMEOUT));
