@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "itests/bench/run",
-    description = "Runs a benchmark and checks its goals. See docs/performance.md.",
+    description = "Runs a benchmark and checks its goals. See docs/internals/benchmarks.md.",
     abbreviateSynopsis = true,
     sortOptions = false,
     optionListHeading = "%nOptions of 'workloads':%n")
@@ -35,8 +35,8 @@ public final class Main implements Callable<Integer> {
 
   private final Map<String, Benchmark> benchmarks = new LinkedHashMap<>();
 
-  @Parameters(paramLabel = "BENCHMARK", description = "A benchmark name, or 'all'.")
-  private String name;
+  @Parameters(arity = "1..*", paramLabel = "BENCHMARK", description = "Benchmark names, or 'all'.")
+  private List<String> names;
 
   @Option(names = "--help", usageHelp = true, hidden = true)
   boolean help;
@@ -113,10 +113,10 @@ public final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (benchmarks.containsKey(name)) {
-      benchmarks.keySet().retainAll(List.of(name));
-    } else if (!name.equals("all")) {
-      System.err.println("Unknown benchmark. Use 'all' or one of " + benchmarks.keySet());
+    if (benchmarks.keySet().containsAll(names)) {
+      benchmarks.keySet().retainAll(names);
+    } else if (!names.equals(List.of("all"))) {
+      System.err.println("Unknown benchmark. Use 'all' or any of " + benchmarks.keySet());
       return 2;
     }
     if (!workloadOptions.isValid()) {
