@@ -14,6 +14,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.CommitOutcome.Applied;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Gauge;
@@ -22,6 +23,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.mongodb.testing.ReplicaSet;
 import io.stillpoint.support.concurrent.Stages;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -109,6 +111,23 @@ class CommitFaultsTest extends TableFixture {
     beforeNext("update", () -> other.alter(table.id(), 1, Bytes.EMPTY, table.spaces(), deadline()));
     assertInstanceOf(
         CommitOutcome.Stale.class, commit(storage, insert("a")), "[DDB-5/paused-writer]");
+  }
+
+  /** Otherwise a slow server could never change the definition of a busy table. */
+  @Test
+  @Tag("DDB-5")
+  @Tag("slow")
+  void makesWritersYieldToSlowAlter() {
+    StorageEngine other = otherServer();
+    AtomicReference<CommitOutcome> theirs = new AtomicReference<>();
+    onReply =
+        (command, reply) -> {
+          if (theirs.get() == null && command.toJson().contains("$$NOW")) {
+            theirs.set(begin(other, Deadline.after(Duration.ofSeconds(4)), insert("a")).join());
+          }
+        };
+    storage.alter(table.id(), 1, Bytes.EMPTY, table.spaces(), deadline());
+    assertInstanceOf(CommitOutcome.Transient.class, theirs.get(), "[DDB-5/yield]");
   }
 
   @Test

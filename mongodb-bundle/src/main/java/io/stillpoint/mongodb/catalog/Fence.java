@@ -34,8 +34,8 @@ public final class Fence {
 
   private static final int STRIPES_PER_READ_ID = 4;
 
-  /** How long writers yield to a definition change that never commits. */
-  private static final long PAUSE_MILLIS = 2_000;
+  /** The longest that writers yield to a definition change that never commits. */
+  private static final long MAX_PAUSE_MILLIS = 10_000;
 
   private Fence() {}
 
@@ -95,10 +95,14 @@ public final class Fence {
    * Makes writers yield to a definition change. A transaction fails on its first conflict, so on a
    * busy table the change would otherwise never get all stripes. This update runs outside a
    * transaction and waits for each stripe instead. Correctness does not depend on it.
+   *
+   * <p>The pause lasts until the deadline. On a slow server, a shorter one would expire before the
+   * update has reached the last stripe.
    */
   static void pauseWriters(Database database, TableRecord record, Deadline deadline) {
+    long millis = Math.min(MAX_PAUSE_MILLIS, deadline.remainingNanos() / 1_000_000);
     BsonDocument pause =
-        document("$set", document("pausedUntil", document("$add", List.of("$$NOW", PAUSE_MILLIS))));
+        document("$set", document("pausedUntil", document("$add", List.of("$$NOW", millis))));
     BsonDocument filter =
         document("_id", document("$in", ids(record)), "revision", record.table().revision());
     database.write(
