@@ -160,7 +160,7 @@ public abstract class FenceContract extends ContractTest {
     put(table.at(), MARKER, "" + table.revision());
     try (Observers readers = new Observers(WRITERS, this::readMarker)) {
       repeat(
-          300,
+          1000,
           round -> {
             if (!readers.hasFailed()) {
               alter();

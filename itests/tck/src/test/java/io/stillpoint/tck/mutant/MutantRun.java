@@ -25,7 +25,7 @@ import org.opentest4j.TestAbortedException;
 /** Runs a mutant's target test once. */
 final class MutantRun {
   /** Longer than any target test takes, including its own timeouts. */
-  private static final int TIMEOUT_SECONDS = 90;
+  private static final int TIMEOUT_SECONDS = 420;
 
   /**
    * The result of a run.
