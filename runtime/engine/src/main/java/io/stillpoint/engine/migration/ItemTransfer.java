@@ -26,6 +26,9 @@ final class ItemTransfer {
   private static final int CONCURRENT_READS = 4;
   private static final int MAX_KEYS_PER_READ = 100;
 
+  /** Several parsed pages of a megabyte would outlive the young generation of a small heap. */
+  private static final int MAX_ITEMS_PER_SCAN = 600;
+
   private final MigrationContext context;
   private final SourceTable source;
   private final TableData copy;
@@ -47,7 +50,7 @@ final class ItemTransfer {
     this.copy = copy;
     this.state = state;
     schema = copy.copy().definition().key();
-    loads = copy.batchSizer("load", TableData.MAX_PAGE_ENTRIES);
+    loads = copy.batchSizer("load migrated", MAX_ITEMS_PER_SCAN);
     allowanceNanos = context.backends().clock().nanoTime();
   }
 
