@@ -1,6 +1,5 @@
 package io.stillpoint.engine.backend.guard;
 
-
 /**
  * A violation of the storage contract by a backend instance.
  *
