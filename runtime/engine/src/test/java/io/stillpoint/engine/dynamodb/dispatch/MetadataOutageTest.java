@@ -36,6 +36,9 @@ class MetadataOutageTest {
   /** Null while the store works. */
   private volatile Fault fault;
 
+  /** Held to delay the server's calls to the store. */
+  private final Object storeGate = new Object();
+
   @AfterEach
   void closeBackends() {
     home.close();
@@ -67,8 +70,10 @@ class MetadataOutageTest {
         && !Thread.currentThread().isInterrupted()) {
       Wait.pause(Duration.ofMillis(1));
     }
-    if (fault != null) {
-      throw new TransientException("the store failed in " + method);
+    synchronized (storeGate) {
+      if (fault != null) {
+        throw new TransientException("the store failed in " + method);
+      }
     }
   }
 
@@ -88,10 +93,13 @@ class MetadataOutageTest {
       listed.forEach(creator::create);
       listed.forEach(creator::awaitActive);
       server.engine.tables.revalidateAll();
-      fault = kind;
-      // As if it were created just before the outage: this server has not seen its registration.
-      creator.create("FarRecent");
-      creator.awaitActive("FarRecent");
+      // Created just before the outage: this server has not seen its registration. Its periodic
+      // listing must not fail any earlier, or the search that follows would precede the table.
+      synchronized (storeGate) {
+        fault = kind;
+        creator.create("FarRecent");
+        creator.awaitActive("FarRecent");
+      }
       server.engine.tables.revalidateAll();
 
       assertEquals(200, put(server, "FarWritten"));
