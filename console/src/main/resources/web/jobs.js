@@ -14,6 +14,7 @@ const ACTIONS_BY_STATE = { MOVING: ['abort'], CUT_OVER: ['back', 'finish'] };
 const KINDS = { delete: 'Backup deletion', backfill: 'Index backfill', ttl: 'TTL deletion', verify: 'Verification' };
 
 const kindOf = (job) => KINDS[job.kind] ?? format.words(job.kind);
+const stateOf = (job) => badge(job.state === 'COMPLETED' && job.problem ? 'WARNING' : job.state);
 const nameOf = ({ account, table: name }) => el('strong', tableLink(account, name));
 
 /** A schedule can queue a backup of every table at once. */
@@ -59,7 +60,7 @@ function swapRow(swap, swaps) {
 function jobRow(job) {
   return el('.task', { key: job.id },
     el('div', nameOf(job), caption(kindOf(job))),
-    badge(job.state),
+    stateOf(job),
     el('div',
       job.finished
         ? caption(format.plural(job.progress.done, 'item'), `Started ${format.time(job.startedAt)}`)
@@ -123,9 +124,9 @@ function endedJobs(jobs) {
   return paged('ended', ended, PAGE_SIZE, (page) => table(page, {
     Table: (job) => [nameOf(job), problem(job.problem)],
     Job: kindOf,
-    Outcome: (job) => badge(job.state),
+    Outcome: stateOf,
     '#Items': (job) => format.count(job.progress.done),
-    '#Size': (job) => format.bytes(job.bytes),
+    '#Size': (job) => job.kind !== 'verify' && format.bytes(job.bytes),
     '#Started': (job) => format.time(job.startedAt),
   }));
 }

@@ -64,7 +64,7 @@ public final class BackendDiag extends ReadOnlyCommand {
     String advice =
         reason.isEmpty()
             ? "None. The instance is serving."
-            : "Fix the cause above. The server retries automatically and reloads changed files in etc/.";
+            : "If this lasts, fix the cause above. The server retries automatically and reloads changed files in etc/.";
     for (BackendBundle backend : bundles.all()) {
       for (ConfiguredInstance configured : bundles.configured(backend)) {
         if (configured.instance().equals(instance)) {

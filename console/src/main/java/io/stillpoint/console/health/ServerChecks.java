@@ -14,6 +14,7 @@ import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.RequestStatistics;
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.ConfigurationFiles;
@@ -57,6 +58,9 @@ public final class ServerChecks {
 
   private static final Duration MAX_DROP_DELAY = Duration.ofMinutes(1);
 
+  /** A silent server counts as removed after this time, as a replaced container never returns. */
+  private static final Duration MAX_ABSENCE = Duration.ofHours(1);
+
   private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
   private final Shell shell;
 
@@ -72,6 +76,7 @@ public final class ServerChecks {
     register("plugins", this::checkPlugins);
     register("tables", this::checkTables);
     register("name registry", this::checkRegistry);
+    register("servers", this::checkServers);
     register("background work", this::checkBackgroundWork);
     register("secret files", this::checkSecretFiles, HealthMonitor.LOGGED);
 
@@ -203,6 +208,24 @@ public final class ServerChecks {
                     Formats.count(found.size(), "disagreement"),
                     found.get(0).table(),
                     found.get(0).problem()));
+  }
+
+  private Result checkServers() {
+    return checkServers(shell.service(Servers.class).others(), Instant.now());
+  }
+
+  static Result checkServers(List<Servers.Summary> others, Instant now) {
+    List<String> silent =
+        others.stream()
+            .filter(server -> server.health().equals("UNREACHABLE"))
+            .filter(server -> server.lastContact().plus(MAX_ABSENCE).isAfter(now))
+            .map(server -> server.id() + " on " + server.host())
+            .toList();
+    return silent.isEmpty()
+        ? new Result(OK, "None has stopped reporting in the last hour")
+        : new Result(
+            WARN,
+            "Stopped reporting without shutting down (see server:list): " + Formats.names(silent));
   }
 
   private Result checkBackgroundWork() {

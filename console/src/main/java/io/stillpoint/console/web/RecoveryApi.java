@@ -7,10 +7,12 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
@@ -79,11 +81,18 @@ final class RecoveryApi {
   /** Verifies in the background, because reading a large backup outlasts a request. */
   private Object startVerification(Actor operator, String id) {
     Backups backups = shell.service(Backups.class);
-    if (backups.list().stream().noneMatch(backup -> backup.id().equals(id))) {
-      throw new AdminException("There is no backup with the ID " + id + ".");
-    }
-    if (!verifier.tryAcquire()) {
-      throw new AdminException("Another backup is being verified. Try again when that has ended.");
+    try {
+      if (backups.list().stream().noneMatch(backup -> backup.id().equals(id))) {
+        throw new AdminException("There is no backup with the ID " + id + ".");
+      }
+      if (!verifier.tryAcquire()) {
+        throw new AdminException(
+            "Another backup is being verified. Try again when that has ended.");
+      }
+    } catch (AdminException e) {
+      AuditLog.record(
+          operator, "backup:verify", id, Result.FAILED, Objects.toString(e.getMessage(), ""));
+      throw e;
     }
     verifications.put(id, new Verification("VERIFYING", Progress.NONE, ""));
     Threads.start("stillpoint-verify", () -> verify(operator, backups, id));

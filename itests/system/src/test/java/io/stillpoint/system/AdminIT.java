@@ -349,6 +349,9 @@ class AdminIT {
     assertEquals(200, admin.post(path, request, session).statusCode());
     assertContains(LOG, "backup:create, resource=--name=manual --no-wait -- --all, result=done");
     Waits.until("it is listed", () -> admin.isServing("/api/backups:MANUAL", "AVAILABLE"));
+
+    admin.post("/api/recovery/backup:verify", "{\"operands\":[\"unknown\"]}", session);
+    assertContains(LOG, "backup:verify, resource=unknown, result=failed");
   }
 
   private static HttpResponse<String> plugins(String action, String json, String session) {

@@ -14,7 +14,7 @@ import java.time.Instant;
  * @param progress the items processed in the latest phase
  * @param bytes the DynamoDB size of those items; 0 for a verification
  * @param startedAt for a backfill or TTL job, when this server last saw it advance
- * @param problem why the job waits, has stalled or has failed, or empty
+ * @param problem why the job waits, has stalled or has failed, a completed job's warning, or empty
  */
 public record JobSummary(
     String id,

@@ -50,6 +50,9 @@ public interface Servers {
    */
   List<Summary> list();
 
+  /** Lists only the other servers. Unlike {@link #list}, this runs no health check. */
+  List<Summary> others();
+
   /**
    * Moves the metadata store to an instance while item requests continue. Does nothing if it is
    * there already. After a failure, the store is on exactly one of the two instances.

@@ -182,11 +182,16 @@ abstract class BackupJobHandler implements JobHandler {
         || (failure instanceof BackupException backup && backup.isRetryable());
   }
 
+  /** Returns what the operator should know about the completed job, or an empty string. */
+  String warning() {
+    return "";
+  }
+
   final Step complete() {
     close();
     SourceCursor.Checkpoint last = status().checkpoint();
     return last.errors() == 0
-        ? end(State.COMPLETED, "")
+        ? end(State.COMPLETED, warning())
         : end(
             State.FAILED,
             JobStatus.SKIPPED_ITEMS

@@ -8,7 +8,8 @@ import java.time.Instant;
 /**
  * The part of a {@link BackupJob} that changes.
  *
- * @param problem why the job waits, retries or has failed; otherwise empty
+ * @param problem why the job waits, retries or has failed, or a completed job's warning; otherwise
+ *     empty
  * @param attempts the number of starts since the last progress or change of state
  * @param verifiedParts the number of the source's parts that have been verified
  * @param fingerprint the fingerprint of the source to which the checkpoint refers; empty before the

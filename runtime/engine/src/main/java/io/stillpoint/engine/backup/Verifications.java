@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backup.verify.Verification;
 import io.stillpoint.engine.catalog.Metadata;
@@ -10,6 +11,7 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -22,8 +24,15 @@ public record Verifications(NameRegistry registry) {
 
   /** Returns the results of all tables, including those deleted since the last purge. */
   public List<Verification> list() {
-    return new Metadata(registry)
-        .list(COLLECTION, "", row -> Verification.read(JsonFields.parse(row.value())));
+    return new Metadata(registry).list(COLLECTION, "", Verifications::decode);
+  }
+
+  Optional<Verification> find(TableId table, boolean archive) {
+    return new Metadata(registry).get(COLLECTION, key(table, archive)).map(Verifications::decode);
+  }
+
+  private static Verification decode(VersionedRow row) {
+    return Verification.read(JsonFields.parse(row.value()));
   }
 
   void put(Verification result) {

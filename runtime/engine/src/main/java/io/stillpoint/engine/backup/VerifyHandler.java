@@ -22,6 +22,7 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,6 +197,18 @@ final class VerifyHandler extends BackupJobHandler {
           job().table().name(),
           result.repaired());
     }
+  }
+
+  @Override
+  String warning() {
+    // The table's own result was stored before the check of its archive began.
+    Stream<Verification> earlier =
+        result.archive() ? results.find(result.table(), false).stream() : Stream.empty();
+    long unrepaired =
+        Stream.concat(earlier, Stream.of(result))
+            .mapToLong(found -> found.mismatches() - found.repaired())
+            .sum();
+    return unrepaired == 0 ? "" : "Mismatches found: " + unrepaired + "; see table:verifications.";
   }
 
   /** Keeps the mismatches of an unfinished check. Without any, it has proved nothing. */

@@ -118,9 +118,12 @@ abstract class VerifyFixture extends BackupFixture {
             finding("Stale entry in index byG", 1));
     assertEquals(planted, verify(false, false));
     assertWarns(5);
+    assertEquals("Mismatches found: 5; see table:verifications.", jobWarning(false));
+    assertEquals("Mismatches found: 5; see table:verifications.", jobWarning(true));
     assertEquals(planted.stream().map(line -> line + " (repaired)").toList(), verify(false, true));
     assertEquals(List.of(), verify(true, false));
     assertTrue(admin().execute().isOk());
+    assertEquals("", jobWarning(false));
     long records =
         server
             .engine
@@ -216,6 +219,13 @@ abstract class VerifyFixture extends BackupFixture {
         .flatMap(last -> last.findings().stream())
         .sorted()
         .toList();
+  }
+
+  /** Verifies the table, and returns what {@code job:list} says about the completed job. */
+  private String jobWarning(boolean archive) {
+    String job = admin().start(ACCOUNT, TABLE, archive, false, 0);
+    finish(job);
+    return server.service.jobs().find(job).orElseThrow().status().problem();
   }
 
   List<Summary> finish(String job) {

@@ -103,7 +103,8 @@ public final class ServerAdmin implements Servers {
     return Stream.concat(Stream.of(describeSelf()), others().stream()).toList();
   }
 
-  List<Summary> others() {
+  @Override
+  public List<Summary> others() {
     return AdminErrors.translate("server:list", () -> rows.listExcept(id, Deadline.after(TIMEOUT)));
   }
 

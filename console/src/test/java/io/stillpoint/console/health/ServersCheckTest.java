@@ -1,0 +1,31 @@
+package io.stillpoint.console.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.engine.admin.Servers.Summary;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.apache.felix.hc.api.Result;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("OPS-7")
+class ServersCheckTest {
+  private static final Instant CONTACT = Instant.EPOCH;
+
+  @Test
+  void warnsOfSilentServerForOneHour() {
+    List<Summary> others = List.of(server("a1", "WARNING"), server("b2", "UNREACHABLE"));
+    Result result = ServerChecks.checkServers(others, CONTACT.plusSeconds(3599));
+    assertEquals(Result.Status.WARN, result.getStatus());
+    assertTrue(result.iterator().next().getMessage().endsWith(": b2 on host"), result::toString);
+    assertTrue(ServerChecks.checkServers(others, CONTACT.plusSeconds(3601)).isOk());
+  }
+
+  private static Summary server(String id, String health) {
+    return new Summary(
+        id, "host", "", "1.0", Map.of(), health, List.of(), List.of(), CONTACT, false);
+  }
+}
