@@ -50,7 +50,7 @@ class CassandraSwapTest {
                     "left",
                     left,
                     "token",
-                    home.decorate(unused -> cassandra.storage())),
+                    left.decorate(unused -> cassandra.storage())),
                 this::write)) {
       server = started;
       server.setProperty(
