@@ -142,6 +142,7 @@ final class AdminServer implements AutoCloseable {
 
     @Override
     public void run() {
+      client.renewGrace();
       try (Socket stream =
           settings.tls().isEmpty()
               ? socket

@@ -1,5 +1,7 @@
 package io.stillpoint.support.net;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * Tells the {@link ConnectionLimiter} what one connection is doing. Trust lasts only until the next
  * request, because a load balancer sends several clients' requests over one connection. Only the
@@ -9,15 +11,19 @@ public final class Client {
   /** A body that arrives at 16 KiB a second keeps up with the clock. */
   private static final long NANOS_PER_BYTE = 1_000_000_000 / (16 * 1024);
 
+  /** How long a connection that the server has not turned to yet is safe from eviction. */
+  private static final long MAX_UNATTENDED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final Runnable closer;
   volatile boolean evicted;
   volatile boolean busy;
   volatile boolean authenticated;
-  volatile long graceStart = System.nanoTime();
-  private volatile long progress = graceStart;
+  private volatile long progress = System.nanoTime();
+  volatile long graceStart = progress + MAX_UNATTENDED_NANOS;
 
   /**
-   * Starts the grace period.
+   * Records a new connection. The serving thread starts its grace period with {@link #renewGrace},
+   * so that the delays of a busy server do not count against the client.
    *
    * @param closer evicts the connection without blocking; called on the accepting thread
    */

@@ -81,6 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             : "";
     responses = new PipelinedResponseQueue(context, loop, server.budget(), timeouts);
     loop.add(this);
+    client.renewGrace();
   }
 
   /** Returns the number of decoded messages that await processing. */

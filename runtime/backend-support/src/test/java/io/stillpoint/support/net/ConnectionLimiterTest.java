@@ -1,0 +1,39 @@
+package io.stillpoint.support.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.net.ConnectionLimiter.Decision;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("OPS-13")
+class ConnectionLimiterTest {
+  @Test
+  void sparesConnectionUntilServerHasTurnedToIt() {
+    ConnectionLimiter limiter = new ConnectionLimiter();
+    Client unattended = new Client(() -> {});
+    limiter.add(unattended);
+
+    // A later connection to another listener shows when a grace period has passed.
+    ConnectionLimiter other = new ConnectionLimiter();
+    Client attended = new Client(() -> {});
+    other.add(attended);
+    attended.renewGrace();
+    awaitRoom(other);
+    assertEquals(Decision.WAIT, limiter.makeRoom(1));
+    assertFalse(unattended.evicted);
+
+    unattended.renewGrace();
+    awaitRoom(limiter);
+    assertTrue(unattended.evicted);
+  }
+
+  private static void awaitRoom(ConnectionLimiter limiter) {
+    while (limiter.makeRoom(1) != Decision.ADMIT) {
+      assertTrue(Wait.pause(ConnectionLimiter.RETRY_DELAY));
+    }
+  }
+}
