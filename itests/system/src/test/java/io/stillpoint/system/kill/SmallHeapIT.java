@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -49,10 +50,17 @@ class SmallHeapIT {
 
   @TempDir private static Path data;
   private static ServerProcess server;
+  private static URI metrics;
 
   @BeforeAll
   static void start() throws Exception {
-    server = ServerProcess.start(data, List.of(), Map.of("STILLPOINT_JAVA_OPTS", HEAP));
+    String adminPort = Integer.toString(ServerProcess.freePort());
+    metrics = URI.create("http://127.0.0.1:" + adminPort + "/metrics");
+    server =
+        ServerProcess.start(
+            data,
+            List.of(),
+            Map.of("STILLPOINT_JAVA_OPTS", HEAP, "STILLPOINT_ADMIN_PORT", adminPort));
     assertEquals(
         200,
         send(
@@ -91,6 +99,15 @@ class SmallHeapIT {
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+  }
+
+  private static long memoryEvictions() throws IOException, InterruptedException {
+    HttpRequest request = HttpRequest.newBuilder(metrics).timeout(TIMEOUT).build();
+    return HTTP.send(request, HttpResponse.BodyHandlers.ofLines())
+        .body()
+        .filter(line -> line.startsWith("stillpoint_evictions_total") && line.contains("memory"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
   }
 
   private static String put(String key, String text) {
@@ -183,15 +200,20 @@ class SmallHeapIT {
   void boundsMemoryOfUnreadResponses() throws Exception {
     List<Callable<Set<Integer>>> clients = new ArrayList<>();
     List<NonReadingClient> nonReading = new ArrayList<>();
+    long before = memoryEvictions();
+    Future<?> eviction =
+        THREADS.submit(
+            () -> {
+              Workloads.await("the server disconnects a client", () -> memoryEvictions() > before);
+              return null;
+            });
     for (int c = 0; c < 40; c++) {
       NonReadingClient client = new NonReadingClient(server.endpoint());
       nonReading.add(client);
       clients.add(
           () -> {
             client.send(64, "BatchGetItem", getAll());
-            Workloads.await(
-                "the server disconnects a client",
-                () -> server.output().contains("is not reading its"));
+            eviction.get();
             return client.statuses();
           });
     }
