@@ -155,13 +155,18 @@ class MigrationKillIT {
   }
 
   private static void killIn(String state, ServerProcess server, String instance) throws Exception {
-    Workloads.await(
-        "the migration is " + state,
-        Duration.ofMinutes(3),
-        () -> {
-          String status = server.command("migration:status", "--json");
-          return status.contains("\"state\":\"" + state + "\"") && !status.contains("\"done\":0,");
-        });
+    try {
+      Workloads.await(
+          "the migration is " + state,
+          Duration.ofMinutes(3),
+          () -> {
+            String status = server.command("migration:status", "--json");
+            return status.contains("\"state\":\"" + state + "\"")
+                && !status.contains("\"done\":0,");
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError(server.command("migration:status", "--json") + server.output(), e);
+    }
     server.kill();
     server.start();
     server.awaitServing(instance);
