@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import software.amazon.awssdk.core.waiters.WaiterOverrideConfiguration;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -24,10 +25,15 @@ public final class Waits {
 
   /** Polls until the condition holds, and fails after two minutes. */
   public static void until(String description, BooleanSupplier condition) {
+    until(() -> description, condition);
+  }
+
+  /** Like {@link #until(String, BooleanSupplier)}, but evaluates the description on timeout. */
+  public static void until(Supplier<String> description, BooleanSupplier condition) {
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("timed out after two minutes waiting until " + description);
+        throw new AssertionError("timed out after two minutes waiting until " + description.get());
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }

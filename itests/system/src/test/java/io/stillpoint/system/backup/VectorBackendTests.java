@@ -33,7 +33,7 @@ public abstract class VectorBackendTests {
     ServiceHandle swaps = ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Swaps");
     swaps.call("begin", "000000000000", List.of(table), target, true);
     Waits.until(
-        table + " has cut over",
+        () -> table + " has cut over: " + swaps.call("list"),
         () ->
             ((List<?>) swaps.call("list"))
                 .stream()

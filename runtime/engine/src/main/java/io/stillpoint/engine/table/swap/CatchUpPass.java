@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.job.transfer.EntryLoader;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -13,6 +14,7 @@ import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +44,21 @@ final class CatchUpPass {
   private long keysInPass;
   private long keysInPreviousPass = Long.MAX_VALUE;
 
+  /** The value of {@link #keysInPass} at which the first pass next measures the backlog. */
+  private long measureAt = MAX_TRACKED_KEYS;
+
+  private long measuredBacklog = Long.MAX_VALUE;
+
   /** The trend of the backlog. */
   enum Result {
     /** The backlog is shrinking, but more passes are needed. */
     SHRINKING,
     /** The last pass found few enough keys for a write pause. */
     CONVERGED,
-    /** A pass found more than half as many keys as the previous one. Writers must be throttled. */
+    /**
+     * A pass found more than half as many keys as the previous one, or the first pass is not
+     * reducing the backlog. Writers must be throttled.
+     */
     FALLING_BEHIND
   }
 
@@ -74,8 +84,10 @@ final class CatchUpPass {
       if (keysInPass > Math.max(SMALL_BACKLOG, keysInPreviousPass / 2)) {
         return reset(Result.FALLING_BEHIND);
       }
+      if (nextKey != null && keysInPreviousPass == Long.MAX_VALUE && isOutpaced(table)) {
+        return reset(Result.FALLING_BEHIND);
+      }
       if (nextKey == null) {
-
         if (keysInPass <= SMALL_BACKLOG) {
           return reset(Result.CONVERGED);
         }
@@ -86,11 +98,33 @@ final class CatchUpPass {
     return Result.SHRINKING;
   }
 
+  /**
+   * Returns whether replicating as many keys as the backlog had has failed to halve it. Nothing
+   * else ends a first pass while clients write ascending keys faster than it advances.
+   */
+  private boolean isOutpaced(SwappedTable table) {
+    if (keysInPass < measureAt) {
+      return false;
+    }
+    Optional<SpaceSize> size =
+        table.sourceData().measure(Spaces.DIRTY, TableData.defaultDeadline());
+    if (size.isEmpty()) {
+      measureAt = 2 * keysInPass;
+      return false;
+    }
+    long previous = measuredBacklog;
+    measuredBacklog = size.get().entries() - replicated.size();
+    measureAt = keysInPass + Math.max(SMALL_BACKLOG, measuredBacklog);
+    return measuredBacklog > Math.max(SMALL_BACKLOG, previous / 2);
+  }
+
   /** Resets the scan for the next call and returns {@code result}. */
   private <T> T reset(T result) {
     nextKey = null;
     keysInPass = 0;
     keysInPreviousPass = Long.MAX_VALUE;
+    measureAt = MAX_TRACKED_KEYS;
+    measuredBacklog = Long.MAX_VALUE;
     return result;
   }
 

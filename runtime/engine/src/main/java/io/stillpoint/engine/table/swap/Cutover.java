@@ -39,6 +39,14 @@ final class Cutover {
 
   private static final Duration OVERRUN_LIMIT = Duration.ofMinutes(1);
 
+  private static final String THROTTLING =
+      "The table is written to faster than changes can be replicated. Writes are paused"
+          + " repeatedly until the target catches up.";
+
+  private static final String TOO_SLOW =
+      "The databases did not respond within the write pause limit. The swap will retry;"
+          + " reducing the load helps.";
+
   private final CatchUpPass pass;
 
   /** The number of consecutive pauses that left dirty keys. */
@@ -60,23 +68,22 @@ final class Cutover {
    * @return false if the databases are too slow and the caller should back off
    */
   boolean run(SwappedTable table, Deadline until) {
+    if (table.progress.failedCutovers > 0) {
+      // Catching up between attempts can take minutes, and brings the cutover no closer.
+      table.waitReason = throttlingPauses > 0 ? THROTTLING : TOO_SLOW;
+    }
     if (throttlingPauses == 0 && pass.run(table, until) == CatchUpPass.Result.SHRINKING) {
       table.checkpoint();
       return true;
     }
     Result result;
-    if (throttlingPauses > 0) {
-      table.waitReason = table.record.waitReason();
-    }
     do {
       // Only the checkpoint can reveal that the target has lost keys replicated before the pause.
       table.checkpoint();
       table.onStep(SwapStep.CAUGHT_UP);
       result = attempt(table);
       if (result == Result.KEYS_REMAIN) {
-        table.waitReason =
-            "The table is written to faster than changes can be replicated. Writes are paused"
-                + " repeatedly until the target catches up.";
+        table.waitReason = THROTTLING;
         Wait.pause(WRITE_WINDOW.dividedBy(1L << Math.min(MAX_WINDOW_HALVINGS, throttlingPauses++)));
       }
     } while (result == Result.KEYS_REMAIN && !until.hasPassed());
@@ -87,9 +94,7 @@ final class Cutover {
     table.progress.failedCutovers++;
     if (result == Result.TIMED_OUT) {
       throttlingPauses = 0;
-      table.waitReason =
-          "The databases did not respond within the write pause limit. The swap will retry;"
-              + " reducing the load helps.";
+      table.waitReason = TOO_SLOW;
     }
     table.checkpoint();
     return result != Result.TIMED_OUT;

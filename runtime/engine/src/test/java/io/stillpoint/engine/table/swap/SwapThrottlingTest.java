@@ -23,6 +23,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,29 +43,21 @@ class SwapThrottlingTest {
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger written = new AtomicInteger();
   private final Queue<String> problems = new ConcurrentLinkedQueue<>();
+  private final ExecutorService clients = Executors.newFixedThreadPool(WRITERS);
   private volatile boolean stopped;
+  private Map<String, TestBackend> instances;
   private SwapServer server;
 
-  private StorageEngine slowerThanWriters(StorageEngine storage) {
+  /** Calls {@code delay} with the number of items before the storage loads them. */
+  private static StorageEngine delayingLoads(StorageEngine storage, IntConsumer delay) {
     return (StorageEngine)
         Proxy.newProxyInstance(
             StorageEngine.class.getClassLoader(),
             new Class<?>[] {StorageEngine.class},
             (proxy, method, arguments) -> {
-              boolean loadsItems =
-                  method.getName().equals("loadItems")
-                      || (method.getName().equals("load") && arguments[1].equals(Spaces.ITEMS));
-              if (loadsItems && !isPaused()) {
-                int enough = written.get() + WRITES_PER_LOAD;
-                await(
-                    WRITES_PER_LOAD + " keys were written during a load",
-                    () -> stopped || written.get() >= enough);
-              } else if (loadsItems
-                  && problems.stream()
-                      .noneMatch(problem -> problem.contains("written to faster"))) {
-                // Use up the time for draining, so that the first pause leaves keys behind.
-                Deadline drained = Deadline.after(Duration.ofMillis(110));
-                await("the drain has timed out", drained::hasPassed);
+              if (method.getName().equals("loadItems")
+                  || (method.getName().equals("load") && arguments[1].equals(Spaces.ITEMS))) {
+                delay.accept(((List<?>) arguments[arguments.length - 2]).size());
               }
               try {
                 return method.invoke(storage, arguments);
@@ -71,6 +65,48 @@ class SwapThrottlingTest {
                 throw e.getCause();
               }
             });
+  }
+
+  private void start(IntConsumer loadDelay, Runnable onPause) {
+    instances =
+        Map.of(
+            "local", TestBackend.inMemory(),
+            "left", TestBackend.inMemory(),
+            "right", TestBackend.inMemory().decorate(storage -> delayingLoads(storage, loadDelay)));
+    server =
+        new SwapServer(
+            instances,
+            (table, step) -> {
+              if (step == SwapStep.PAUSED) {
+                problems.add(server.status(table).problem());
+                onPause.run();
+              }
+            });
+    server.createWithItems("Music");
+  }
+
+  @AfterEach
+  void stop() {
+    stopped = true;
+    clients.shutdownNow();
+    server.close();
+    instances.values().forEach(TestBackend::close);
+  }
+
+  private void fallBehind() {
+    if (!isPaused()) {
+      int enough = written.get() + WRITES_PER_LOAD;
+      await(
+          WRITES_PER_LOAD + " keys were written during a load",
+          () -> stopped || written.get() >= enough);
+    } else if (!hasReported("written to faster")) {
+      // Use up the time for draining, so that the first pause leaves keys behind.
+      await("the drain has timed out", Deadline.after(Duration.ofMillis(110))::hasPassed);
+    }
+  }
+
+  private boolean hasReported(String text) {
+    return problems.stream().anyMatch(problem -> problem.contains(text));
   }
 
   private boolean isPaused() {
@@ -87,44 +123,59 @@ class SwapThrottlingTest {
 
   @Test
   void completesWhenWritersOutpaceReplication() throws Exception {
-    Map<String, TestBackend> instances =
-        Map.of(
-            "local", TestBackend.inMemory(),
-            "left", TestBackend.inMemory(),
-            "right", TestBackend.inMemory().decorate(this::slowerThanWriters));
-    ExecutorService clients = Executors.newFixedThreadPool(WRITERS);
-    server =
-        new SwapServer(
-            instances,
-            (table, step) -> {
-              if (step == SwapStep.PAUSED) {
-                problems.add(server.status(table).problem());
-              }
-            });
-    try {
-      server.createWithItems("Music");
-      List<Future<?>> writers = new ArrayList<>();
-      for (int i = 0; i < WRITERS; i++) {
-        writers.add(clients.submit(this::write));
-      }
-      server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
-      SwapSummary summary = server.awaitState("Music", "CUT_OVER");
-      assertEquals("right", server.servedBy("Music"), summary::toString);
-      stopped = true;
-      for (Future<?> writer : writers) {
-        writer.get(20, TimeUnit.SECONDS);
-      }
-      assertEquals(
-          Math.max(SwapServer.ITEMS, Math.min(KEYS, next.get())),
-          server.dump("right", "Music", SwapServer.INDEX).size());
-      assertTrue(
-          problems.stream().anyMatch(problem -> problem.contains("written to faster")),
-          problems::toString);
-    } finally {
-      stopped = true;
-      clients.shutdownNow();
-      server.close();
-      instances.values().forEach(TestBackend::close);
+    start(entries -> fallBehind(), () -> {});
+    List<Future<?>> writers = new ArrayList<>();
+    for (int i = 0; i < WRITERS; i++) {
+      writers.add(clients.submit(this::write));
     }
+    server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
+    SwapSummary summary = server.awaitState("Music", "CUT_OVER");
+    assertEquals("right", server.servedBy("Music"), summary::toString);
+    stopped = true;
+    for (Future<?> writer : writers) {
+      writer.get(20, TimeUnit.SECONDS);
+    }
+    assertEquals(
+        Math.max(SwapServer.ITEMS, Math.min(KEYS, next.get())),
+        server.dump("right", "Music", SwapServer.INDEX).size());
+    assertTrue(hasReported("written to faster"), problems::toString);
+  }
+
+  /** The keys ascend in one partition, so a pass over them never reaches the last one. */
+  @Test
+  @Tag("slow")
+  void completesWhenWritersAppendAheadOfThePass() {
+    start(
+        entries -> {
+          int appended = isPaused() ? 0 : entries * 5 / 4;
+          for (int i = 0; i < appended; i++) {
+            server.put("Music", 7 * (SwapServer.ITEMS + next.getAndIncrement()), "appended");
+          }
+        },
+        () -> {});
+    server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
+    server.awaitState("Music", "CUT_OVER");
+    assertEquals(
+        SwapServer.ITEMS + next.get(), server.dump("right", "Music", SwapServer.INDEX).size());
+  }
+
+  @Test
+  void keepsSayingWhyWhileItCatchesUpForAnotherAttempt() {
+    start(
+        entries -> {
+          if (problems.size() == 1 && !isPaused()) {
+            await("the time slice has ended", Deadline.after(Duration.ofSeconds(1))::hasPassed);
+          }
+        },
+        () -> {
+          // The first of these writes waits for the whole budget, and then ends the pause.
+          for (int key = 0; key < WRITES_PER_LOAD && problems.size() == 1; key++) {
+            server.put("Music", key, "late");
+          }
+        });
+    server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
+    server.awaitState("Music", "CUT_OVER");
+    assertTrue(List.copyOf(problems).get(1).contains("did not respond"), problems::toString);
+    assertEquals("", server.status("Music").problem());
   }
 }
