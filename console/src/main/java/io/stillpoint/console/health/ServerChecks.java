@@ -217,7 +217,7 @@ public final class ServerChecks {
   static Result checkServers(List<Servers.Summary> others, Instant now) {
     List<String> silent =
         others.stream()
-            .filter(server -> server.health().equals("UNREACHABLE"))
+            .filter(Servers.Summary::isUnreachable)
             .filter(server -> server.lastContact().plus(MAX_ABSENCE).isAfter(now))
             .map(server -> server.id() + " on " + server.host())
             .toList();

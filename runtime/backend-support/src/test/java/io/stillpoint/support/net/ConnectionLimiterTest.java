@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.net.ConnectionLimiter.Decision;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +34,10 @@ class ConnectionLimiterTest {
   }
 
   private static void awaitRoom(ConnectionLimiter limiter) {
-    while (limiter.makeRoom(1) != Decision.ADMIT) {
-      assertTrue(Wait.pause(ConnectionLimiter.RETRY_DELAY));
-    }
+    assertTrue(
+        Wait.until(
+            Deadline.after(Duration.ofMinutes(1)),
+            ConnectionLimiter.RETRY_DELAY,
+            () -> limiter.makeRoom(1) == Decision.ADMIT));
   }
 }

@@ -34,7 +34,15 @@ public interface Servers {
       List<String> findings,
       List<String> masterKeys,
       Instant lastContact,
-      boolean self) {}
+      boolean self) {
+    /** The health of a server that has stopped reporting. */
+    public static final String UNREACHABLE = "UNREACHABLE";
+
+    /** Returns whether the server has stopped reporting without shutting down. */
+    public boolean isUnreachable() {
+      return health.equals(UNREACHABLE);
+    }
+  }
 
   /** The result of a server's health checks, with the values that {@link Summary} describes. */
   record Health(String status, List<String> findings) {}

@@ -205,16 +205,14 @@ final class VerifyHandler extends BackupJobHandler {
     Stream<Verification> earlier =
         result.archive() ? results.find(result.table(), false).stream() : Stream.empty();
     long unrepaired =
-        Stream.concat(earlier, Stream.of(result))
-            .mapToLong(found -> found.mismatches() - found.repaired())
-            .sum();
+        Stream.concat(earlier, Stream.of(result)).mapToLong(Verification::unrepaired).sum();
     return unrepaired == 0 ? "" : "Mismatches found: " + unrepaired + "; see table:verifications.";
   }
 
   /** Keeps the mismatches of an unfinished check. Without any, it has proved nothing. */
   @Override
   boolean rollBack() {
-    if (result.mismatches() > result.repaired()) {
+    if (result.unrepaired() > 0) {
       publish();
     }
     return true;

@@ -83,7 +83,7 @@ public final class AccessKeyAdmin implements AccessKeys {
             ring.rotate(
                 fingerprint ->
                     others.stream()
-                        .filter(server -> !server.health().equals(ServerRows.UNREACHABLE))
+                        .filter(server -> !server.isUnreachable())
                         .filter(server -> !server.masterKeys().contains(fingerprint))
                         .map(server -> server.id() + " on " + server.host())
                         .toList()));

@@ -24,8 +24,6 @@ import java.util.stream.Collectors;
 
 /** Keeps the servers' reports in the metadata store. Fails as {@link NameRegistry} does. */
 record ServerRows(NameRegistry registry) {
-  static final String UNREACHABLE = "UNREACHABLE";
-
   private static final String COLLECTION = "server";
   private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
   private static final Duration RETENTION = Duration.ofDays(1);
@@ -100,7 +98,7 @@ record ServerRows(NameRegistry registry) {
         text(item, "address"),
         text(item, "version"),
         bundles,
-        isOlder(contact, MAX_SILENCE) ? UNREACHABLE : text(item, "health"),
+        isOlder(contact, MAX_SILENCE) ? Summary.UNREACHABLE : text(item, "health"),
         text(item, "findings").lines().toList(),
         text(item, "masterKeys").lines().toList(),
         contact,

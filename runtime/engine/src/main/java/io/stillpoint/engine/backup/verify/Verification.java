@@ -30,6 +30,11 @@ public record Verification(
     return new Verification(table, archive, now, 0, 0, 0, List.of());
   }
 
+  /** Returns the number of mismatches that remain. */
+  public long unrepaired() {
+    return mismatches - repaired;
+  }
+
   Verification withItems(long count) {
     return new Verification(table, archive, time, count, mismatches, repaired, findings);
   }
