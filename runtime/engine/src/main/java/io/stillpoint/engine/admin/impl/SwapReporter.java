@@ -70,7 +70,16 @@ final class SwapReporter {
         progress.pauseMillis,
         record.startedAt(),
         record.changedAt(),
-        problem(record));
+        (problem(record) + " " + (working ? overrun(member, progress) : "")).strip());
+  }
+
+  private static String overrun(Member member, SwapProgress progress) {
+    return member.phase() == SwapPhase.COPYING
+            && progress.total > 0
+            && progress.done > 2 * progress.total
+        ? "The copy has passed twice the table's estimated size. It cannot end while clients"
+            + " append items faster than it copies them."
+        : "";
   }
 
   private String problem(SwapRecord record) {

@@ -160,6 +160,23 @@ class SwapThrottlingTest {
   }
 
   @Test
+  void saysWhyTheCopyDoesNotEnd() {
+    start(
+        entries -> {
+          problems.add(server.status("Music").problem());
+          int appended = hasReported("twice the table's estimated size") ? 0 : entries * 10;
+          for (int i = 0; i < appended; i++) {
+            // The last partition, which the scan cannot leave.
+            server.put("Music", 7 * (SwapServer.ITEMS + next.getAndIncrement()) + 6, "appended");
+          }
+        },
+        () -> {});
+    server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
+    assertEquals("", server.awaitState("Music", "CUT_OVER").problem());
+    assertTrue(hasReported("twice the table's estimated size"), problems::toString);
+  }
+
+  @Test
   void keepsSayingWhyWhileItCatchesUpForAnotherAttempt() {
     start(
         entries -> {
