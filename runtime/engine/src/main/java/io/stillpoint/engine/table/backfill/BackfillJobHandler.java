@@ -165,7 +165,8 @@ final class BackfillJobHandler implements JobHandler {
 
   @Override
   public List<String> yieldsTo() {
-    return List.of(payload.instance());
+    // Resting would let the writers get further ahead.
+    return backfill.isFollowingWriters() ? List.of() : List.of(payload.instance());
   }
 
   private Step awaitSlot() {

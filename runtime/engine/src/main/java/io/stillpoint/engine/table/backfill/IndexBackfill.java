@@ -22,9 +22,11 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -51,9 +53,9 @@ import org.jspecify.annotations.Nullable;
  * conditional on the item's write ID. If a client has changed the item, the batch has no effect and
  * is retried with the current item. A batch covers at most {@value #ITEMS_PER_BATCH} items.
  *
- * <p>Each step processes one page and is idempotent. The scan position only saves work: restarting,
- * or running two backfills at once, gives the same result. Every batch raises a {@link Watermark},
- * and the scan restarts if the database has lost one of them.
+ * <p>Each step writes the entries of one page and is idempotent. The scan position only saves work:
+ * restarting, or running two backfills at once, gives the same result. Every batch raises a {@link
+ * Watermark}, and the scan restarts if the database has lost one of them.
  *
  * <p>Not thread-safe, except where noted.
  */
@@ -64,6 +66,9 @@ final class IndexBackfill {
   private static final long PAGE_BYTES = 1 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** How long a step may skip pages. Short enough not to make the pages smaller. */
+  private static final Duration SKIP_DURATION = BatchSizer.TARGET.dividedBy(2);
+
   private final BackendDirectory backends;
   private final String instance;
   private final TableId table;
@@ -71,6 +76,7 @@ final class IndexBackfill {
   private final int pageEntries;
   private @Nullable EntryKey nextKey;
   private long watermark;
+  private long entriesFound;
   private volatile @Nullable Names names;
   private final AtomicLong scanned = new AtomicLong();
 
@@ -123,6 +129,11 @@ final class IndexBackfill {
     resumeAt(null, 0);
     scanned.set(0);
     return Optional.empty();
+  }
+
+  /** Returns whether the last step passed a page's worth of entries that clients had written. */
+  boolean isFollowingWriters() {
+    return entriesFound >= pageEntries;
   }
 
   /** Returns the item key at which the scan resumes, or null at the start. */
@@ -178,35 +189,82 @@ final class IndexBackfill {
     }
   }
 
+  /** Reads up to the first page that needs entries, and writes them. */
   private Step backfillPage(Target target, int limit) {
-    Page page =
-        Stages.await(
-            target
-                .storage()
-                .range(
-                    new RangeRequest(
-                        target.stored().at(),
-                        Spaces.ITEMS,
-                        new KeyRange.OfSpace(nextKey, null),
-                        limit,
-                        PAGE_BYTES,
-                        Fetch.VALUES,
-                        true),
-                    deadline()));
-    List<Entry> items = page.entries();
-    for (int i = 0; i < items.size(); i += ITEMS_PER_BATCH) {
+    Deadline until = Deadline.after(SKIP_DURATION);
+    EntryKey from = nextKey;
+    long read = 0;
+    entriesFound = 0;
+    Page page;
+    List<Entry> items;
+    do {
+      page = readPage(target, from, limit);
+      items = withoutIndexed(target, page.entries());
+      read += page.entries().size();
+      if (!page.entries().isEmpty()) {
+        from = page.entries().get(page.entries().size() - 1).key().next();
+      }
+    } while (items.isEmpty() && page.more() && !until.hasPassed());
+    // Skipped items need one batch too, for its watermark.
+    for (int i = 0; i < Math.max(items.size(), Math.min(1, read)); i += ITEMS_PER_BATCH) {
       if (!putEntries(target, items.subList(i, Math.min(items.size(), i + ITEMS_PER_BATCH)))) {
         return Step.MORE;
       }
     }
-    scanned.addAndGet(items.size());
+    scanned.addAndGet(read);
     if (!page.more()) {
       return Step.COMPLETE;
     }
-    if (!items.isEmpty()) {
-      nextKey = items.get(items.size() - 1).key().next();
-    }
+    nextKey = from;
     return Step.MORE;
+  }
+
+  private static Page readPage(Target target, @Nullable EntryKey from, int limit) {
+    RangeRequest request =
+        new RangeRequest(
+            target.stored().at(),
+            Spaces.ITEMS,
+            new KeyRange.OfSpace(from, null),
+            limit,
+            PAGE_BYTES,
+            Fetch.VALUES,
+            true);
+    return Stages.await(target.storage().range(request, deadline()));
+  }
+
+  /**
+   * Omits items that need no entry, or have it already. That lets the scan overtake clients who
+   * append ascending keys, which it could not do at the pace of its commits.
+   */
+  private List<Entry> withoutIndexed(Target target, List<Entry> items) {
+    // A page whose first item lacks its entry is probably old, and not worth more lookups.
+    return items.isEmpty() || !lackingEntries(target, items.subList(0, 1)).isEmpty()
+        ? items
+        : lackingEntries(target, items);
+  }
+
+  private List<Entry> lackingEntries(Target target, List<Entry> items) {
+    List<Entry> owners = new ArrayList<>();
+    List<Entry> expected = new ArrayList<>();
+    for (Entry item : items) {
+      Entry entry = target.derive().apply(item);
+      if (entry != null) {
+        owners.add(item);
+        expected.add(entry);
+      }
+    }
+    List<Entry> lacking = new ArrayList<>();
+    new TableData(backends, LocatedTable.of(instance, target.stored()))
+        .lookUp(
+            space,
+            expected.stream().map(Entry::key).toList(),
+            (found, i) -> {
+              if (found == null || !found.value().equals(expected.get(i).value())) {
+                lacking.add(owners.get(i));
+              }
+            });
+    entriesFound += owners.size() - lacking.size();
+    return lacking;
   }
 
   /**
