@@ -47,7 +47,8 @@ class BackendCommandsTest {
 
         pg:  No route to host.""",
         shell.run("backend:list"));
-    shell.assertPrints("backend:diag pg", "Reason: No route to host.\nNext step: Fix the cause");
+    shell.assertPrints(
+        "backend:diag pg", "Reason: No route to host.\nNext step: If this lasts, fix the cause");
     shell.assertPrints("backend:diag pg --json", "\"status\":\"FAILED\"");
   }
 
