@@ -1,6 +1,7 @@
 package io.stillpoint.system;
 
 import static org.ops4j.pax.exam.CoreOptions.bundle;
+import static org.ops4j.pax.exam.CoreOptions.cleanCaches;
 import static org.ops4j.pax.exam.CoreOptions.composite;
 import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
 import static org.ops4j.pax.exam.CoreOptions.systemPackages;
@@ -81,7 +82,10 @@ public final class FelixServer implements AutoCloseable {
       for (Map.Entry<String, List<String>> file : files.entrySet()) {
         Files.write(etc.resolve(file.getKey()), file.getValue());
       }
-      ExamSystem system = PaxExamRuntime.createServerSystem(options(data, etc, port));
+      // Server mode would leave each framework's copy of the bundles in the temporary folder.
+      ExamSystem system =
+          PaxExamRuntime.createServerSystem(options(data, etc, port))
+              .fork(new Option[] {cleanCaches()});
       TestContainer container = PaxExamRuntime.createContainer(system);
       container.start();
       BundleContext context = bundleContext(container);

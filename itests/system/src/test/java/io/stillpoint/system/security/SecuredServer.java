@@ -166,6 +166,18 @@ final class SecuredServer implements AutoCloseable {
         "{'S3BucketSource':{'S3Bucket':'files','S3KeyPrefix':'items'},'InputFormat':'DYNAMODB_JSON','TableCreationParameters':{'TableName':'hidden2',"
             + SCHEMA
             + "}}");
+    // While these jobs run, their tables and backups refuse changes as being in use.
+    for (String backup : List.of("$BACKUP", "$SPARE_BACKUP", "$PUBLIC_BACKUP")) {
+      awaitStatus("AVAILABLE", "DescribeBackup", "{'BackupArn':'" + backup + "'}");
+    }
+    awaitStatus("COMPLETED", "DescribeExport", "{'ExportArn':'$EXPORT'}");
+    awaitStatus("COMPLETED", "DescribeImport", "{'ImportArn':'$IMPORT'}");
+  }
+
+  private void awaitStatus(String status, String operation, String body) {
+    Waits.until(
+        operation + " " + body + " says " + status,
+        () -> asOwner(operation, body).contains("Status\":\"" + status + '"'));
   }
 
   private void remember(String placeholder, String member, String operation, String body)

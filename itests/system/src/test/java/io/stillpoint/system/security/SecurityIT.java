@@ -139,7 +139,7 @@ class SecurityIT {
     String put = "{'TableName':'public','Item':{'k':{'N':'31415926'},'v':{'S':'private'}}}";
     ApiRequest delete = server.request("DeleteTable", "{'TableName':'hidden'}");
     String secret = key("owner").secretAccessKey();
-    delete.signed(key("owner")).send();
+    assertEquals("Validation", delete.signed(key("owner")).outcome());
     delete.signed(key("read-only")).withHeader("X-Forwarded-For", "a, 192.0.2.7").send();
     delete.signed(AwsCredentialsIdentity.create(key("admin").accessKeyId(), "wrong")).send();
     delete.signed(AwsCredentialsIdentity.create(secret.replace('/', 'x'), "mixed up")).send();
