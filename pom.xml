@@ -761,7 +761,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
             </goals>
             <configuration>
               <target>
-                <echo level="info">A full build takes 16 to 20 minutes on two cores. With -Pquick a rebuild takes under three.</echo>
+                <echo level="info">A full build takes 16 to 22 minutes on two cores. With -Pquick a rebuild takes under three.</echo>
               </target>
             </configuration>
           </execution>
