@@ -132,9 +132,7 @@ final class SecuredServer implements AutoCloseable {
             + SCHEMA
             + "}");
     for (String table : List.of("public", "hidden")) {
-      Waits.until(
-          table + " is active",
-          () -> asOwner("DescribeTable", "{'TableName':'" + table + "'}").contains("ACTIVE"));
+      awaitStatus("ACTIVE", "DescribeTable", "{'TableName':'" + table + "'}");
     }
     remember("$STREAM", "LatestStreamArn", "DescribeTable", "{'TableName':'$NAME'}");
     Waits.until(
