@@ -57,8 +57,10 @@
     <unit.test.forks>4</unit.test.forks>
     <integration.test.forks>3</integration.test.forks>
     <!-- The longest suites, those of Cassandra and MongoDB, must not start last. -->
-    <!-- The TCK repeats its races less often and kills no process, except in a soak. -->
+    <!-- The TCK omits its long contracts and repeats its races less often, except with -Pfull or -Psoak. -->
     <stillpoint.tck.sample>true</stillpoint.tck.sample>
+    <!-- Several test JVMs share the processors, so only a soak holds backends to one-second limits. -->
+    <stillpoint.tck.busy>true</stillpoint.tck.busy>
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <surefire.useModulePath>false</surefire.useModulePath>
@@ -706,6 +708,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
             <systemPropertyVariables>
               <stillpoint.tck.results>${project.build.directory}/contracts</stillpoint.tck.results>
               <stillpoint.tck.sample>${stillpoint.tck.sample}</stillpoint.tck.sample>
+              <stillpoint.tck.busy>${stillpoint.tck.busy}</stillpoint.tck.busy>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -869,6 +872,13 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <!-- What continuous integration runs: the default build, with the whole TCK on all four backends. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <stillpoint.tck.sample>false</stillpoint.tck.sample>
       </properties>
     </profile>
     <!-- Publishes the libraries, the archetype and the archive. See docs/internals/releasing.md. -->
@@ -1058,6 +1068,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
         <stillpoint.rounds>40</stillpoint.rounds>
         <stillpoint.cycles>10</stillpoint.cycles>
         <stillpoint.tck.sample>false</stillpoint.tck.sample>
+        <stillpoint.tck.busy>false</stillpoint.tck.busy>
         <!-- Fewer forks, because some soak tests measure throughput and latency. -->
         <unit.test.forks>2</unit.test.forks>
         <integration.test.forks>1</integration.test.forks>

@@ -30,9 +30,16 @@ public final class Contracts {
     return Boolean.getBoolean("stillpoint.tck.sample");
   }
 
-  /** Returns a contract's time limit, or ten times as much in a sample, for busy machines. */
+  /** Returns whether {@code stillpoint.tck.busy} or a sample relaxes the time limits. */
+  public static boolean isBusy() {
+    return isSample() || Boolean.getBoolean("stillpoint.tck.busy");
+  }
+
+  /**
+   * Returns a contract's time limit, or ten times as much on a {@linkplain #isBusy busy} machine.
+   */
   public static Duration timeLimit(Duration limit) {
-    return isSample() ? limit.multipliedBy(10) : limit;
+    return isBusy() ? limit.multipliedBy(10) : limit;
   }
 
   /** Returns the name of the contract that a test class extends, or "" if there is none. */

@@ -64,6 +64,9 @@ final class TckReport {
               });
         });
     text.add("Never tested: " + Contracts.text("untested"));
+    if (Contracts.isBusy()) {
+      text.add("Prompt answers were allowed ten times as long as the contract says.");
+    }
     String sample =
         Contracts.isSample() ? " This was a sample, which is likely to miss a race." : "";
     return text.add((failed.isEmpty() ? "No test failed." : "FAILED: " + failed + ".") + sample)

@@ -49,6 +49,8 @@ class MutantsTest {
           "5",
           "stillpoint.tck.sample",
           "false",
+          "stillpoint.tck.busy",
+          "false",
           "stillpoint.rounds",
           "1",
           "stillpoint.workerKills",
