@@ -1,5 +1,6 @@
 package io.stillpoint.console;
 
+import io.stillpoint.console.backend.BackendAccept;
 import io.stillpoint.console.backend.BackendCopy;
 import io.stillpoint.console.backend.BackendDiag;
 import io.stillpoint.console.backend.BackendInfo;
@@ -81,6 +82,7 @@ public final class GogoCommands {
   static final List<Class<? extends ShellCommand>> COMMANDS =
       List.of(
           ArchiveList.class,
+          BackendAccept.class,
           BackendCopy.class,
           BackendDiag.class,
           BackendInfo.class,

@@ -17,6 +17,12 @@ public interface ChangeGuard {
    */
   void refresh();
 
+  /**
+   * Stamps an instance's database now, so that no copy made so far can pass for it. Blocks for at
+   * most 10 seconds, and does nothing if the database or the metadata store is unavailable.
+   */
+  void stamp(String instance);
+
   boolean isHome(String instance);
 
   /** Returns whether an instance holds tables, or a metadata store that has been used. */
@@ -25,7 +31,7 @@ public interface ChangeGuard {
   /** Returns why an instance cannot become the home instance now, or empty if it can. */
   Optional<String> homeProblem(String instance);
 
-  /** Returns why the engine has rejected an instance's current services, if it has. */
+  /** Returns why the engine has rejected an instance's services or refused its database, if so. */
   Optional<String> rejection(String instance);
 
   /**

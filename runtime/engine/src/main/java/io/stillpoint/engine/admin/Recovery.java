@@ -10,6 +10,25 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Recovery {
+  /** What {@link #accept} has done. */
+  enum Acceptance {
+    /** A refused database serves, on a new timeline. */
+    CHOSEN,
+    /** The warning about a rollback has ended. */
+    ACKNOWLEDGED,
+    /** The instance was serving without a warning. */
+    UNCHANGED
+  }
+
+  /**
+   * Accepts an instance's database as it is.
+   *
+   * @param discardWrites whether to serve a database that is refused for lacking writes
+   * @throws AdminException if the instance is unavailable, or is refused here while another server
+   *     serves it
+   */
+  Acceptance accept(String instance, boolean discardWrites);
+
   /** Returns the disagreements that the reachable instances show. */
   List<Disagreement> disagreements();
 

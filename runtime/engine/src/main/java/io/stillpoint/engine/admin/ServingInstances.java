@@ -17,4 +17,10 @@ public interface ServingInstances {
    * rejected, as a {@code String[]}.
    */
   String REJECTIONS = "stillpoint.engine.rejections";
+
+  /**
+   * Service property that holds {@code NAME: REASON} for each instance that is not serving, as a
+   * {@code String[]}.
+   */
+  String PROBLEMS = "stillpoint.engine.problems";
 }

@@ -231,7 +231,7 @@ public final class BackendDirectory {
     return new InstanceState(
         declared,
         registration.rejection() != null || !current,
-        registration.isAdmitted(),
+        registration.verdict().kind(),
         problem == null ? "" : problem);
   }
 

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a newly connected instance out of service until the control plane has verified that its
- * database belongs to this cluster. Thread safe.
+ * Keeps an instance out of service unless the control plane has verified that its database belongs
+ * to this cluster and is on the registered timeline. Thread safe.
  */
 public final class InstanceAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceAdmission.class);
@@ -53,9 +53,24 @@ public final class InstanceAdmission {
     return services.coordination(instance) != null;
   }
 
-  /** Allows calls to the leased service. */
-  public void admit(Lease<StorageEngine> lease) {
-    lease.registration().admit();
+  /** Returns why the instance's database is {@linkplain Verdict.Kind#REFUSED refused}, if it is. */
+  public Optional<String> refusal(String instance) {
+    return Optional.ofNullable(services.storage(instance))
+        .map(Registration::verdict)
+        .filter(verdict -> verdict.kind() == Verdict.Kind.REFUSED)
+        .map(Verdict::reason);
+  }
+
+  /** Allows or stops calls to the leased service. Logs a new reason. */
+  public void decide(Lease<StorageEngine> lease, Verdict verdict) {
+    if (!lease.registration().decide(verdict)) {
+      return;
+    }
+    if (verdict.kind() == Verdict.Kind.REFUSED) {
+      LOG.warn("{}", verdict.reason());
+    } else if (!verdict.reason().isEmpty()) {
+      LOG.info("{}", verdict.reason());
+    }
     services.notifyListeners(lease.properties().name());
   }
 

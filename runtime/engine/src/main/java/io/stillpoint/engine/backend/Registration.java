@@ -10,7 +10,7 @@ final class Registration<S> {
   private final S guarded;
   private final Gate gate = new Gate();
   private volatile InstanceProperties properties;
-  private volatile boolean admitted;
+  private volatile Verdict verdict;
   private volatile @Nullable String rejection;
   private volatile @Nullable String quarantineReason;
   private volatile @Nullable String problem;
@@ -31,7 +31,7 @@ final class Registration<S> {
     this.guarded = Objects.requireNonNull(guarded, "lent");
     this.properties = Objects.requireNonNull(properties, "properties");
     this.rejection = rejection;
-    this.admitted = admitted;
+    this.verdict = admitted ? Verdict.ADMITTED : Verdict.UNVERIFIED;
     updateProblem();
   }
 
@@ -66,13 +66,17 @@ final class Registration<S> {
     return "The backend instance '"
         + properties.name()
         + "' "
-        + (rejection != null
+        + (rejection != null || verdict.kind() == Verdict.Kind.REFUSED
             ? "was rejected by the server."
             : quarantineReason != null ? "is in quarantine." : describeStatus());
   }
 
   boolean isAdmitted() {
-    return admitted;
+    return verdict.kind() == Verdict.Kind.ADMITTED;
+  }
+
+  Verdict verdict() {
+    return verdict;
   }
 
   synchronized void update(InstanceProperties newProperties, @Nullable String newRejection) {
@@ -82,11 +86,14 @@ final class Registration<S> {
   }
 
   /**
-   * Marks the service as admitted. Its status, a rejection or a quarantine can still block calls.
+   * Records a verdict, and returns whether it differs from the last one. The status, a rejection or
+   * a quarantine can block the calls of an admitted service.
    */
-  synchronized void admit() {
-    admitted = true;
+  synchronized boolean decide(Verdict next) {
+    boolean changed = !next.equals(verdict);
+    verdict = next;
     updateProblem();
+    return changed;
   }
 
   synchronized void reject(String reason) {
@@ -113,10 +120,13 @@ final class Registration<S> {
       problem = rejection != null ? rejection : quarantineReason;
       return;
     }
-    problem =
-        properties.status() != InstanceStatus.SERVING
-            ? problemForClients() + detail()
-            : admitted ? null : problemForClients();
+    if (properties.status() != InstanceStatus.SERVING) {
+      problem = problemForClients() + detail();
+    } else if (isAdmitted()) {
+      problem = null;
+    } else {
+      problem = verdict.reason().isEmpty() ? problemForClients() : verdict.reason();
+    }
   }
 
   private String describeStatus() {

@@ -27,6 +27,11 @@ import java.util.UUID;
 public record HomeMover(
     BackendDirectory backends, NameRegistry registry, StepListener<Step> onStep) {
   private static final String STORE = InstanceIdentities.COLLECTION;
+
+  /** The collections that a store has even if nobody has used it. */
+  private static final List<String> BOOKKEEPING =
+      List.of(STORE, ServerRegistry.COLLECTION, Timelines.COLLECTION, "demand");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 
@@ -122,7 +127,7 @@ public record HomeMover(
                 .filter(marker -> marker.state() != State.LEAVING)
                 .isPresent()
             || facet(store, instance).export(deadline).rows().stream()
-                .allMatch(row -> List.of(STORE, "server", "demand").contains(row.collection())),
+                .allMatch(row -> BOOKKEEPING.contains(row.collection())),
         "The instance '%s' already holds a metadata store. Choose one that has none.",
         instance);
   }

@@ -8,10 +8,10 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.Verdict;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>The home instance has the metadata store whose ID is in the server's {@link IdentityFile}.
- *   <li>An instance whose location has changed still has its tables.
+ *       This rule needs a data folder, and applies once there is data to lose.
  *   <li>Every instance belongs to the {@linkplain ClusterIdentity same cluster}.
+ *   <li>Every instance is on its registered {@linkplain Timelines timeline}.
  * </ul>
  *
- * <p>The first two rules need a data folder, and apply once there is data to lose. Methods that
- * take a deadline block, and fail as {@link NameRegistry} does. Thread-safe.
+ * <p>Methods that take a deadline block, and fail as {@link NameRegistry} does. Thread-safe.
  */
 public final class InstanceIdentities {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceIdentities.class);
@@ -106,7 +106,7 @@ public final class InstanceIdentities {
     cluster = new ClusterIdentity(backends, home, previous);
   }
 
-  /** Admits or rejects an instance that awaits admission. */
+  /** Decides on an instance that awaits admission. Unless it is rejected, this can be repeated. */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
     InstanceProperties instance = lease.properties();
     if (folder != null && leadsToStore(instance.name(), deadline)) {
@@ -117,11 +117,10 @@ public final class InstanceIdentities {
       backends.admission().reject(lease, cannotBeHome(instance.name()));
       return;
     }
-    Optional<String> problem;
     try (Lease<CoordinationStore> store =
         home ? backends.leaseCoordination(instance.name()) : null) {
-      problem =
-          verify(
+      Optional<String> problem =
+          membershipProblem(
               home,
               instance.name(),
               instance.location(),
@@ -131,8 +130,12 @@ public final class InstanceIdentities {
       if (folder != null && home != registry.isHome(instance.name())) {
         // The store was located meanwhile, which causes another attempt.
         return;
+      } else if (problem.isPresent()) {
+        backends.admission().reject(lease, problem.get());
+        return;
       }
-      if (problem.isEmpty() && folder != null) {
+      Verdict verdict = registry.timelines().verify(lease, deadline);
+      if (verdict.equals(Verdict.ADMITTED) && folder != null) {
         String storeId = store != null ? assignStoreId(store.service(), deadline) : "";
         boolean inUse =
             store != null && (boundHome().isPresent() || hasTables(store.service(), deadline));
@@ -141,10 +144,8 @@ public final class InstanceIdentities {
           homeVerified = true;
         }
       }
+      backends.admission().decide(lease, verdict);
     }
-    problem.ifPresentOrElse(
-        reason -> backends.admission().reject(lease, reason),
-        () -> backends.admission().admit(lease));
   }
 
   /** Returns whether an instance is the home, or has replaced a home that was since restored. */
@@ -180,26 +181,38 @@ public final class InstanceIdentities {
       StorageEngine storage,
       @Nullable CoordinationStore store,
       Deadline deadline) {
-    return verify(registry.isHome(instance), instance, location, storage, store, deadline);
+    boolean home = registry.isHome(instance);
+    return membershipProblem(home, instance, location, storage, store, deadline)
+        .or(() -> timelineProblem(instance, location, storage, deadline));
   }
 
-  private Optional<String> verify(
+  private Optional<String> timelineProblem(
+      String instance, String location, StorageEngine storage, Deadline deadline) {
+    return !isUsed(instance) || registry.timelines().isUpToDate(instance, storage, deadline)
+        ? Optional.empty()
+        : Optional.of(
+            ("The instance '%s' holds data, but %s is another database or an outdated copy. To move"
+                    + " the data, swap the tables, or stop the servers before you copy it.")
+                .formatted(instance, location.isEmpty() ? "the new database" : location));
+  }
+
+  private Optional<String> membershipProblem(
       boolean home,
       String instance,
       String location,
       StorageEngine storage,
       @Nullable CoordinationStore store,
       Deadline deadline) {
-    if (folder != null) {
-      Optional<String> problem =
-          unreadable.or(
-              () ->
-                  home
-                      ? storeProblem(instance, location, storage, store, deadline)
-                      : tablesProblem(instance, location, storage, deadline));
+    if (unreadable.isPresent()) {
+      return unreadable;
+    } else if (folder != null && home) {
+      Optional<String> problem = storeProblem(instance, location, storage, store, deadline);
       if (problem.isPresent()) {
         return problem;
       }
+    } else if (folder != null && !homeVerified) {
+      // The cluster ID would come from a metadata store that may be the wrong one.
+      throw unverified(registry.home());
     }
     String id = cluster.id(deadline);
     String found = storage.join(id, deadline);
@@ -235,33 +248,6 @@ public final class InstanceIdentities {
             ? (location.isEmpty() ? "its database" : location) + " does not hold it"
             : "home=" + home + " in etc/stillpoint.cfg names an instance that does not hold it";
     return same ? Optional.empty() : Optional.of(bound.refusal(requireNonNull(folder), finding));
-  }
-
-  private Optional<String> tablesProblem(
-      String instance, String location, StorageEngine storage, Deadline deadline) {
-    if (!homeVerified) {
-      // The cluster ID would come from a metadata store that may be the wrong one.
-      throw unverified(registry.home());
-    }
-    IdentityFile known = identities.get(instance);
-    if (known == null || !known.isMovedTo(location)) {
-      return Optional.empty();
-    }
-    Set<TableId> expected =
-        registry.listAll(deadline).stream()
-            .filter(row -> row.instance().equals(instance))
-            .map(TableRegistration::table)
-            .collect(Collectors.toSet());
-    // Another instance may have old copies of the tables, from a swap.
-    boolean taken =
-        identities.values().stream()
-            .anyMatch(other -> other.used() && other.location().equals(location));
-    return expected.isEmpty()
-            || (!taken
-                && storage.tables(deadline).stream()
-                    .anyMatch(table -> expected.contains(table.id())))
-        ? Optional.empty()
-        : Optional.of(known.refusal(requireNonNull(folder), location + " does not hold them"));
   }
 
   /** Returns why a running server cannot make another instance its home, or empty if it can. */

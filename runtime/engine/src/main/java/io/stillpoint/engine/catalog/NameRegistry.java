@@ -8,14 +8,21 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.ServerRegistry.Reach;
+import io.stillpoint.engine.catalog.ServerRegistry.Report;
 import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -38,6 +45,8 @@ public final class NameRegistry {
   private final Supplier<String> home;
   private final InstanceIdentities identities;
   private final HomeLocator locator;
+  private final Timelines timelines;
+  private final ServerRegistry servers;
 
   @Activate
   public NameRegistry(
@@ -58,9 +67,10 @@ public final class NameRegistry {
       @Nullable String dataFolder) {
     this.directory = directory;
     this.home = home;
-    identities =
-        new InstanceIdentities(
-            directory, this, home, dataFolder == null ? null : Path.of(dataFolder));
+    Path folder = dataFolder == null ? null : Path.of(dataFolder);
+    identities = new InstanceIdentities(directory, this, home, folder);
+    timelines = new Timelines(directory, this, folder);
+    servers = new ServerRegistry(this, folder);
     locator = new HomeLocator(directory, home, relocate, identities);
     if (dataFolder != null) {
       directory.services().addListener(this::onInstanceChanged);
@@ -104,6 +114,14 @@ public final class NameRegistry {
 
   public InstanceIdentities identities() {
     return identities;
+  }
+
+  public Timelines timelines() {
+    return timelines;
+  }
+
+  public ServerRegistry servers() {
+    return servers;
   }
 
   /** Returns whether the instance holds the metadata store. */
@@ -159,6 +177,14 @@ public final class NameRegistry {
   /** Lists all tables, ordered by account and name. */
   public List<TableRegistration> listAll(Deadline deadline) {
     return listPages(() -> deadline);
+  }
+
+  /** Returns the tables that are registered on an instance. */
+  Set<TableId> tablesOn(String instance, Deadline deadline) {
+    return listAll(deadline).stream()
+        .filter(row -> row.instance().equals(instance))
+        .map(TableRegistration::table)
+        .collect(Collectors.toSet());
   }
 
   /** Lists all tables with a timeout for each page, so that their number does not matter. */
@@ -262,12 +288,51 @@ public final class NameRegistry {
   }
 
   /**
-   * Checks that every running server could reach a table on the given instance. An instance such as
-   * SQLite is private: each server has a separate database under the same instance name.
+   * Checks that every running server could reach a table on the given instance.
    *
-   * @return an explanation for the operator, or empty if the placement is allowed
+   * @return an explanation that names no host, or empty if the placement is allowed
+   * @throws ServiceException SERVICE_UNAVAILABLE while another server is connecting to the instance
    */
   public Optional<String> placementProblem(String instance, Deadline deadline) {
+    Optional<String> problem =
+        directory.isShared(instance)
+            ? reachProblem(instance, deadline)
+            : privateInstanceProblem(instance, deadline);
+    if (problem.isEmpty()) {
+      timelines.registerIfNecessary(instance, deadline);
+    }
+    return problem;
+  }
+
+  private Optional<String> reachProblem(String instance, Deadline deadline) {
+    Map<Reach, String> ids =
+        (isShared() ? servers.running(deadline) : List.<Report>of())
+            .stream()
+                .collect(
+                    Collectors.groupingBy(
+                        server -> server.reach(instance),
+                        Collectors.mapping(Report::id, Collectors.joining(", "))));
+    if (ids.containsKey(Reach.NONE)) {
+      return Optional.of(
+          "Not every server could serve a table on '%s': it is missing, refused or failed on %s (see server:list)."
+              .formatted(instance, ids.get(Reach.NONE)));
+    } else if (ids.containsKey(Reach.CONNECTING)) {
+      throw new ServiceException(
+          ErrorType.SERVICE_UNAVAILABLE,
+          "Not every server can serve a table on '%s' yet: it is not connected on %s (see server:list)."
+              .formatted(instance, ids.get(Reach.CONNECTING)));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Checks that this server sees all there is on an instance. One such as SQLite is private: each
+   * server has a separate database under the same instance name.
+   *
+   * @return an explanation for the operator, or empty if the instance is shared or no other server
+   *     is running
+   */
+  public Optional<String> privateInstanceProblem(String instance, Deadline deadline) {
     if (directory.isShared(instance)) {
       return Optional.empty();
     }
@@ -291,6 +356,13 @@ public final class NameRegistry {
    */
   public Lease<CoordinationStore> lease() {
     return locator.lease();
+  }
+
+  /** Like {@link #lease}, but lets the home instance use its own store in order to be admitted. */
+  Lease<CoordinationStore> leaseToVerify(String instance) {
+    return isHome(instance) && !directory.admission().isAdmitted(instance)
+        ? directory.leaseCoordination(instance)
+        : lease();
   }
 
   private static String key(String account, String name) {

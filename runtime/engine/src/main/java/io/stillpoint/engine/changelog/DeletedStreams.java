@@ -27,10 +27,10 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.format.table.Throughput;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
@@ -43,7 +43,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -63,9 +62,7 @@ public final class DeletedStreams {
   private static final Logger LOG = LoggerFactory.getLogger(DeletedStreams.class);
   private static final String COLLECTION = "deleted-stream";
 
-  /** The account of the holders. No client has it, because account IDs are numbers. */
-  private static final String ACCOUNT = "stillpoint";
-
+  private static final String HOLDER_PREFIX = "deleted-streams-";
   private static final Duration HOLDER_LIFETIME = StreamDefinition.RETENTION.plusHours(1);
   private static final int MAX_CHUNKS_PER_LOAD = 100;
 
@@ -153,41 +150,18 @@ public final class DeletedStreams {
 
   private TableRevision createHolder(ChangeLog log) {
     TableDefinition holder = holderOf(log.table().definition());
-    // A backend that has rolled back a creation accepts the ID again only at a higher revision.
-    NewTable table =
-        new NewTable(
-            holder.id(),
-            ACCOUNT,
-            holder.name(),
-            holder.spaces(),
-            TableDocument.encode(holder),
-            backends.clock().millis());
+    NewTable table = SystemTables.creation(holder, backends.clock().instant());
     return log.storage()
         .describe(holder.id(), log.deadlines().get())
         .orElseGet(() -> log.storage().create(table, log.deadlines().get()))
         .at();
   }
 
-  /** Defines a holder. Its status makes the rest of the engine ignore it. */
   private static TableDefinition holderOf(TableDefinition table) {
     Instant hour =
         requireNonNull(ChangeLogSettings.of(table).latestStream().orElseThrow().disabledAt())
             .truncatedTo(ChronoUnit.HOURS);
-    String name = "deleted-streams-" + hour.getEpochSecond();
-    return new TableDefinition(
-        new TableId(UUID.nameUUIDFromBytes(Bytes.utf8(name).array())),
-        ACCOUNT,
-        name,
-        TableStatus.DELETING,
-        hour,
-        table.key(),
-        TableDefinition.PAY_PER_REQUEST,
-        Throughput.NONE,
-        table.tableClass(),
-        false,
-        List.of(),
-        Spaces.FIRST_INDEX,
-        null);
+    return SystemTables.define(HOLDER_PREFIX + hour.getEpochSecond(), hour);
   }
 
   /** Drops what this server remembers about a table whose deletion has ended. */
@@ -251,7 +225,8 @@ public final class DeletedStreams {
   private void dropHolders(StorageEngine storage) {
     Instant horizon = backends.clock().instant().minus(HOLDER_LIFETIME);
     storage.tables(defaultDeadline()).stream()
-        .filter(table -> table.account().equals(ACCOUNT) && table.state() == TableState.LIVE)
+        .filter(table -> table.account().equals(SystemTables.ACCOUNT))
+        .filter(table -> table.name().startsWith(HOLDER_PREFIX) && table.state() == TableState.LIVE)
         .filter(table -> TableDocument.decode(table.document()).created().isBefore(horizon))
         .forEach(table -> storage.delete(table.at(), Deadline.after(Duration.ofMinutes(1))));
   }

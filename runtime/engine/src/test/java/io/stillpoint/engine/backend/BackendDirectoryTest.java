@@ -200,7 +200,7 @@ class BackendDirectoryTest {
     assertThrows(ServiceException.class, () -> strict.lease("local"));
     try (Lease<StorageEngine> lease = strict.admission().lease("local")) {
       assertNotNull(lease);
-      strict.admission().admit(lease);
+      strict.admission().decide(lease, Verdict.ADMITTED);
     }
     strict.lease("local").close();
     assertNull(strict.admission().lease("local"), "nothing more to admit");

@@ -291,13 +291,10 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
 
   private State engine() throws LaunchException {
     ServiceReference<?> instances = find(SERVING_INSTANCES, null);
-    if (instances != null
-        && instances.getProperty("stillpoint.engine.rejections") instanceof String[] rejections) {
-      for (String rejection : rejections) {
-        if (rejection.startsWith(home + ": ")) {
-          throw new LaunchException(ExitStatus.STORAGE, "refusing the home instance " + rejection);
-        }
-      }
+    String rejection = aboutHome(instances, "stillpoint.engine.rejections");
+    if (!rejection.isEmpty()) {
+      throw new LaunchException(
+          ExitStatus.STORAGE, "refusing the home instance " + home + ": " + rejection);
     }
     if (find(REQUEST_HANDLER, null) == null) {
       return new State(
@@ -307,9 +304,24 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       return new State(
           ExitStatus.FAILED,
           false,
-          "the engine, which has not admitted the home instance '" + home + "' yet");
+          "the engine, which has not admitted the home instance '"
+              + home
+              + "' yet"
+              + withReason(aboutHome(instances, "stillpoint.engine.problems")));
     }
     return keys();
+  }
+
+  /** Returns the home instance's reason in a property that lists {@code NAME: REASON}, or "". */
+  private String aboutHome(ServiceReference<?> instances, String property) {
+    String prefix = home + ": ";
+    return instances != null && instances.getProperty(property) instanceof String[] entries
+        ? Stream.of(entries)
+            .filter(entry -> entry.startsWith(prefix))
+            .map(entry -> entry.substring(prefix.length()))
+            .findFirst()
+            .orElse("")
+        : "";
   }
 
   /** Waits for the engine's verdict on {@code --no-auth} or a supplied key, if there is either. */

@@ -153,6 +153,7 @@ final class InstanceUpdate implements AutoCloseable {
 
   private void restart(Running running, ServiceReference<StorageEngine> current)
       throws IOException, InterruptedException {
+    guard.stamp(name);
     InstanceControl.Suspension suspension;
     try {
       suspension = engine.suspend(name);
@@ -176,11 +177,7 @@ final class InstanceUpdate implements AutoCloseable {
         ConfigurationAudit.loaded(running.file().values(), file);
         String to = currentService().map(next -> text(next, IdentityFile.LOCATION)).orElse(from);
         if (!to.equals(from) && guard.holdsData(name)) {
-          LOG.warn(
-              "Instance {} has moved from {} to {}. If that is a copy, it lacks the writes since it was made.",
-              name,
-              from,
-              to);
+          LOG.info("Instance {} has moved from {} to {}", name, from, to);
         }
       }
     }

@@ -111,7 +111,7 @@ public final class BackendAdmin implements Backends {
         properties.name(),
         properties.backend(),
         properties.bundleId() < 0 ? "" : bundleNames.apply(properties.bundleId()),
-        state.rejected() ? "REFUSED" : properties.status().name(),
+        state.isRefused() ? "REFUSED" : properties.status().name(),
         state.isServing() ? properties.reason() : state.problem(),
         properties.name().equals(settings.current().home()),
         properties.durable(),

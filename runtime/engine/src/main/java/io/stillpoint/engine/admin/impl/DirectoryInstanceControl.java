@@ -41,7 +41,7 @@ public final class DirectoryInstanceControl implements InstanceControl {
   private Instance describe(InstanceState state) {
     boolean home = state.name().equals(settings.current().home());
     boolean inMemory = !state.rejected() && !state.properties().durable();
-    boolean failed = state.rejected() || state.properties().status() == InstanceStatus.FAILED;
+    boolean failed = state.isRefused() || state.properties().status() == InstanceStatus.FAILED;
     return new Instance(state.name(), home, inMemory, failed, state.problem());
   }
 

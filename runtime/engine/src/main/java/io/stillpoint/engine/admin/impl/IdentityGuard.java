@@ -43,6 +43,15 @@ public final class IdentityGuard implements ChangeGuard {
   }
 
   @Override
+  public void stamp(String instance) {
+    try {
+      registry.timelines().review(instance, Deadline.after(TIMEOUT));
+    } catch (ServiceException | StorageException e) {
+      LOG.debug("Cannot stamp the instance '{}': {}", instance, e.getMessage());
+    }
+  }
+
+  @Override
   public boolean isHome(String instance) {
     return registry.isHome(instance);
   }
@@ -59,7 +68,10 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Override
   public Optional<String> rejection(String instance) {
-    return backends.admission().rejection(instance);
+    return backends
+        .admission()
+        .rejection(instance)
+        .or(() -> backends.admission().refusal(instance));
   }
 
   @Override

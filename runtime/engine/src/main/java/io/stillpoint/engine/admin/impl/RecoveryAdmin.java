@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.request.Caller;
@@ -16,12 +17,16 @@ import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
 import io.stillpoint.format.table.TableSwap.Role;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -32,6 +37,9 @@ import org.osgi.service.component.annotations.Reference;
 public final class RecoveryAdmin implements Recovery {
   private static final String STATUS_COMMAND = "backend:recover --dry-run";
 
+  private static final Duration ADMISSION_POLL_INTERVAL = Duration.ofMillis(10);
+
+  private final BackendDirectory backends;
   private final NameRegistry registry;
   private final TableDirectory tables;
   private final Inventory inventory;
@@ -41,14 +49,88 @@ public final class RecoveryAdmin implements Recovery {
       @Reference BackendDirectory backends,
       @Reference NameRegistry registry,
       @Reference TableDirectory tables) {
+    this.backends = backends;
     this.registry = registry;
     this.tables = tables;
     inventory = new Inventory(backends, registry);
   }
 
   @Override
+  public Acceptance accept(String instance, boolean discardWrites) {
+    return AdminErrors.translate(
+        "backend:list",
+        () -> {
+          if (backends.admission().refusal(instance).isPresent()) {
+            choose(instance, discardWrites);
+            return Acceptance.CHOSEN;
+          }
+          // Also fails if the instance is not serving.
+          backends.lease(instance).close();
+          if (registry.timelines().unacknowledgedRollback(instance).isEmpty()) {
+            return Acceptance.UNCHANGED;
+          }
+          registry.timelines().acknowledge(instance, defaultDeadline());
+          return Acceptance.ACKNOWLEDGED;
+        });
+  }
+
+  private void choose(String instance, boolean discardWrites) {
+    // The store of a refused home is a copy too, and says nothing about the other servers.
+    if (!registry.isHome(instance) && servedOnlyElsewhere().containsKey(instance)) {
+      throw new AdminException(
+          ("Another server serves '%s' from its registered database (see server:list). Correct this"
+                  + " server's files in etc/. To abandon that database instead, first stop the"
+                  + " servers that use it.")
+              .formatted(instance));
+    } else if (!discardWrites) {
+      throw new AdminException(
+          "The database of '%s' may lack acknowledged writes. Add --discard-writes to serve it anyway."
+              .formatted(instance));
+    }
+    registry.timelines().choose(instance, defaultDeadline());
+    if (!Wait.until(
+        defaultDeadline(), ADMISSION_POLL_INTERVAL, () -> backends.isServing(instance))) {
+      throw new AdminException(
+          "The database was accepted, but '%1$s' does not serve yet. See backend:diag %1$s."
+              .formatted(instance));
+    }
+  }
+
+  /** Returns the instances that this server cannot check, each with a server that can. */
+  private Map<String, String> servedOnlyElsewhere() {
+    Map<String, String> servers = new TreeMap<>();
+    for (ServerRegistry.Report server : registry.servers().running(defaultDeadline())) {
+      server.serving().stream()
+          .filter(instance -> !backends.isServing(instance))
+          .forEach(instance -> servers.put(instance, server.id()));
+    }
+    return servers;
+  }
+
+  /** Returns why this server must not decide about copies, or empty if it may. */
+  private Optional<String> blindSpot() {
+    return servedOnlyElsewhere().entrySet().stream()
+        .findFirst()
+        .map(
+            hidden ->
+                "This server cannot check '%s', which the server %s serves. Run backend:recover there."
+                    .formatted(hidden.getKey(), hidden.getValue()));
+  }
+
+  @Override
   public List<Disagreement> disagreements() {
-    return find(TableCopies::disagrees).stream().map(RecoveryAdmin::explain).toList();
+    List<Disagreement> found =
+        find(TableCopies::disagrees).stream().map(RecoveryAdmin::explain).toList();
+    Optional<String> blindSpot =
+        found.isEmpty() ? Optional.empty() : AdminErrors.translate(STATUS_COMMAND, this::blindSpot);
+    return blindSpot
+        .map(reason -> found.stream().map(each -> withoutRemedies(each, reason)).toList())
+        .orElse(found);
+  }
+
+  private static Disagreement withoutRemedies(Disagreement found, String reason) {
+    return new Disagreement(
+        found.account(), found.table(), found.problem() + " " + reason, "", List.of("server:list"));
   }
 
   private static Disagreement explain(TableCopies table) {
@@ -179,10 +261,13 @@ public final class RecoveryAdmin implements Recovery {
     AdminErrors.translate(
         STATUS_COMMAND,
         () -> {
-          // This server cannot see what other servers hold on an instance that is private to each.
-          Optional<String> problem = registry.placementProblem(instance, defaultDeadline());
+          Optional<String> problem =
+              registry
+                  .privateInstanceProblem(instance, defaultDeadline())
+                  .map(reason -> reason + " Stop the other servers first.")
+                  .or(this::blindSpot);
           if (problem.isPresent()) {
-            throw rejection(name, problem.get() + " Stop the other servers first.");
+            throw rejection(name, problem.get());
           } else if (!dryRun) {
             change.run();
           }

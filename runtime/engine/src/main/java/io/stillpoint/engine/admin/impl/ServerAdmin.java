@@ -1,29 +1,30 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.catalog.HomeMover;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.catalog.ServerRegistry.Reach;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.hook.StepListener;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -54,12 +55,17 @@ public final class ServerAdmin implements Servers {
   private final NameRegistry registry;
   private final KeyRing keys;
   private final HomeMover mover;
-  private final ServerRows rows;
+  private final ServerRegistry servers;
   private final Scheduler scheduler;
-  private final String id;
+  private final Consumer<String> listener;
 
-  /** Null until the first report. */
-  private volatile @Nullable Countdown nextReport;
+  /** Null until the first health check. */
+  private volatile @Nullable Countdown nextCheck;
+
+  private volatile Health lastHealth = new Health("FAILED", List.of("The server is starting."));
+
+  /** The instances in the last report, or null before the first. Changed while synchronized. */
+  private volatile @Nullable Map<String, Reach> reported;
 
   /** A starting server fails its checks, so it reports at up to this many ticks until it passes. */
   private int quickReports = 60;
@@ -77,35 +83,28 @@ public final class ServerAdmin implements Servers {
     this.registry = registry;
     this.keys = keys;
     mover = new HomeMover(backends, registry, StepListener.none());
-    rows = new ServerRows(registry);
-    id = readId(context.getProperty("stillpoint.data"));
-    scheduler = new Scheduler(backends.clock(), "server-report", 1);
-    scheduler.repeat(this::report, TICK, TICK);
-  }
-
-  /** Returns the ID in {@code data/server.id}. Losing that file only changes the server's row. */
-  private static String readId(@Nullable String dataFolder) {
-    String id = UUID.randomUUID().toString().substring(0, 8);
-    try {
-      if (dataFolder != null) {
-        Path file = Files.createDirectories(Path.of(dataFolder, "data")).resolve("server.id");
-        boolean exists = Files.exists(file) && !Files.readString(file).isBlank();
-        return Files.readString(exists ? file : Files.writeString(file, id)).strip();
-      }
-    } catch (IOException e) {
-      LOG.warn("The server's ID will change at the next start: {}", e.toString());
-    }
-    return id;
+    servers = registry.servers();
+    // Two threads, because a health check can take seconds, and a change of an instance is urgent.
+    scheduler = new Scheduler(backends.clock(), "server-report", 2);
+    listener = instance -> scheduler.schedule(this::reportChangedInstances, Duration.ZERO);
+    backends.services().addListener(listener);
+    scheduler.repeat(this::reportChangedInstances, Duration.ZERO, TICK);
+    scheduler.repeat(this::reportHealth, TICK, TICK);
   }
 
   @Override
   public List<Summary> list() {
-    return Stream.concat(Stream.of(describeSelf()), others().stream()).toList();
+    return Stream.concat(Stream.of(describeSelf(checkHealth())), others().stream()).toList();
   }
 
   @Override
   public List<Summary> others() {
-    return AdminErrors.translate("server:list", () -> rows.listExcept(id, Deadline.after(TIMEOUT)));
+    return AdminErrors.translate(
+        "server:list",
+        () ->
+            servers.others(Deadline.after(TIMEOUT)).stream()
+                .map(ServerReports::toSummary)
+                .toList());
   }
 
   @Override
@@ -123,38 +122,89 @@ public final class ServerAdmin implements Servers {
     }
   }
 
-  private void report() {
-    Countdown due = nextReport;
-    if (!registry.isShared() || (due != null && !due.hasPassed())) {
+  private void reportHealth() {
+    Countdown due = nextCheck;
+    if (due != null && !due.hasPassed()) {
       return;
     }
+    ifShared(
+        () -> {
+          // Purges expired rows, and fails before the checks run if the store is unavailable.
+          servers.others(Deadline.after(TIMEOUT));
+          lastHealth = checkHealth();
+          boolean starting = lastHealth.status().equals("FAILED") || healthSource == null;
+          quickReports = starting ? Math.max(0, quickReports - 1) : 0;
+          nextCheck = registry.clock().after(quickReports > 0 ? Duration.ZERO : REPORT_INTERVAL);
+          report();
+        });
+  }
+
+  private void reportChangedInstances() {
+    ifShared(
+        () -> {
+          if (!reach().equals(reported)) {
+            report();
+          }
+        });
+  }
+
+  private void ifShared(Runnable report) {
     try {
-      // Purges expired rows, and fails before the health checks run if the store is unavailable.
-      rows.listExcept(id, Deadline.after(TIMEOUT));
-      Summary self = describeSelf();
-      boolean soon = (self.health().equals("FAILED") || healthSource == null) && quickReports > 0;
-      quickReports = soon ? quickReports - 1 : 0;
-      nextReport = registry.clock().after(soon ? Duration.ZERO : REPORT_INTERVAL);
-      rows.put(self, Deadline.after(TIMEOUT));
+      if (registry.isShared()) {
+        report.run();
+      }
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot report this server to the others: {}", e.getMessage());
     }
   }
 
-  private Summary describeSelf() {
+  private synchronized void report() {
+    Map<String, Reach> instances = reach();
+    servers.put(
+        ServerReports.toReport(describeSelf(lastHealth), instances), Deadline.after(TIMEOUT));
+    reported = instances;
+  }
+
+  private Map<String, Reach> reach() {
+    BackendDirectory backends = registry.backends();
+    Map<String, Reach> instances = new TreeMap<>();
+    backends.instances().forEach(state -> instances.putIfAbsent(state.name(), reachOf(state)));
+    // Requests wait for an instance whose bundle or settings are being replaced.
+    Objects.requireNonNullElse(reported, Map.<String, Reach>of())
+        .forEach(
+            (name, before) -> {
+              if (backends.suspensions().find(name) != null) {
+                instances.put(name, before);
+              }
+            });
+    return instances;
+  }
+
+  private static Reach reachOf(InstanceState instance) {
+    if (instance.isServing()) {
+      return Reach.SERVING;
+    }
+    return instance.isRefused() || instance.properties().status() == InstanceStatus.FAILED
+        ? Reach.NONE
+        : Reach.CONNECTING;
+  }
+
+  private Health checkHealth() {
     HealthSource source = healthSource;
-    Health health =
-        source == null
-            ? new Health(
-                address().isEmpty() ? "FAILED" : "WARNING",
-                List.of("The console bundle is not running."))
-            : source.health();
+    return source == null
+        ? new Health(
+            address().isEmpty() ? "FAILED" : "WARNING",
+            List.of("The console bundle is not running."))
+        : source.health();
+  }
+
+  private Summary describeSelf(Health health) {
     Map<String, String> bundles = new TreeMap<>();
     for (Bundle bundle : context.getBundles()) {
       bundles.put(String.valueOf(bundle.getSymbolicName()), bundle.getVersion().toString());
     }
     return new Summary(
-        id,
+        servers.id(),
         host(),
         address(),
         context.getBundle().getVersion().toString(),
@@ -185,10 +235,11 @@ public final class ServerAdmin implements Servers {
 
   @Deactivate
   void close() {
+    registry.backends().services().removeListener(listener);
     scheduler.close();
     try {
-      if (nextReport != null) {
-        rows.remove(id, Deadline.after(TICK));
+      if (reported != null) {
+        servers.leave(Deadline.after(TICK));
       }
     } catch (StorageException | ServiceException e) {
       LOG.debug("This server stays listed until its report expires: {}", e.getMessage());

@@ -55,7 +55,13 @@ public final class ServingInstancesPublisher implements ServingInstances {
                 name ->
                     directory.admission().rejection(name).map(why -> name + ": " + why).stream())
             .toArray(String[]::new);
-    return FrameworkUtil.asDictionary(Map.of(INSTANCES, names, REJECTIONS, rejections));
+    String[] problems =
+        directory.instances().stream()
+            .filter(instance -> !instance.isServing())
+            .map(instance -> instance.name() + ": " + instance.problem())
+            .toArray(String[]::new);
+    return FrameworkUtil.asDictionary(
+        Map.of(INSTANCES, names, REJECTIONS, rejections, PROBLEMS, problems));
   }
 
   @Deactivate

@@ -26,6 +26,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
@@ -281,7 +282,13 @@ public final class GuardedStorage implements StorageEngine {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
-    return start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT)
+    CompletionStage<CommitOutcome> commit =
+        start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
+    if (batch.changes().get(0).table().equals(SystemTables.STAMPS.id())) {
+      // A small stamp can succeed on a full disk, which must not hide the clients' failures.
+      return commit;
+    }
+    return commit
         .whenComplete((outcome, failure) -> recordFailure(failure))
         .thenApply(this::record);
   }

@@ -13,6 +13,7 @@ import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
+import io.stillpoint.engine.table.recovery.TimelineMonitor;
 import io.stillpoint.engine.table.ttl.ExpiryJobs;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
@@ -73,6 +74,7 @@ public final class ControlPlane implements AutoCloseable {
   private final TableSizes sizes;
   private final ChangeLogs changeLogs;
   private final RestoreMonitor restores;
+  private final TimelineMonitor timelines;
   private final Consumer<String> listener = this::onInstanceChanged;
   private final ReconcilerStats stats = new ReconcilerStats();
   private final AtomicBoolean passRequested = new AtomicBoolean();
@@ -119,6 +121,7 @@ public final class ControlPlane implements AutoCloseable {
     this.changeLogs = new ChangeLogs(backends, tables);
     this.sizes = new TableSizes(backends, measurements);
     this.restores = new RestoreMonitor(backends, registry, tables);
+    this.timelines = new TimelineMonitor(backends, registry.timelines());
     lifecycle.onDeferred(() -> wake("table"));
     lifecycle.onStored(transitions::watch);
     backends.services().addListener(listener);
@@ -160,6 +163,7 @@ public final class ControlPlane implements AutoCloseable {
     restores.close();
     backfills.close();
     expiry.close();
+    timelines.close();
   }
 
   private void onInstanceChanged(String instance) {
@@ -244,7 +248,7 @@ public final class ControlPlane implements AutoCloseable {
     resumeIntents();
   }
 
-  /** Admits an instance if its database is the expected one, and rejects it otherwise. */
+  /** Admits an instance if its database is the expected one, and otherwise tries again soon. */
   private void admit(String instance) {
     admitting.remove(instance);
     try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
@@ -252,7 +256,11 @@ public final class ControlPlane implements AutoCloseable {
         return;
       }
       identities.admit(lease, Deadline.after(TIMEOUT));
-      workers.schedule(this::refreshIdentities, Duration.ZERO);
+      if (backends.admission().isAdmitted(instance)) {
+        workers.schedule(this::refreshIdentities, Duration.ZERO);
+      } else {
+        schedulePass(RETRY_DELAY);
+      }
     } catch (ServiceException e) {
       // The home instance is unavailable. Its return triggers another pass.
       LOG.debug("Cannot admit instance '{}' yet: {}", instance, e.getMessage());

@@ -4,6 +4,8 @@ import static io.stillpoint.engine.table.lifecycle.TestEngine.deadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.engine.admin.Servers.Summary;
+import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.catalog.ServerRegistry.Peer;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
@@ -15,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("OPS-1")
-class ServerRowsTest {
+class ServerReportsTest {
   @Test
   void marksSilentServerUnreachableAndForgetsItAfterOneDay() {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      ServerRows rows = new ServerRows(engine.registry);
+      ServerRegistry servers = engine.registry.servers();
       Summary live = server("live", Duration.ZERO);
       for (Summary server :
           List.of(
@@ -28,15 +30,39 @@ class ServerRowsTest {
               live,
               server("silent", Duration.ofHours(23)),
               server("gone", Duration.ofHours(25)),
-              server("self", Duration.ZERO))) {
-        rows.put(server, deadline());
+              server(servers.id(), Duration.ZERO))) {
+        servers.put(ServerReports.toReport(server, Map.of()), deadline());
       }
-      List<Summary> others = rows.listExcept("self", deadline());
+      List<Summary> others =
+          servers.others(deadline()).stream().map(ServerReports::toSummary).toList();
       assertEquals(
           List.of("WARNING", "UNREACHABLE"), others.stream().map(Summary::health).toList());
       assertEquals(live, others.get(0));
       assertEquals(
           Optional.empty(), backend.coordination().keyValues().get("server", "gone", deadline()));
+    }
+  }
+
+  @Test
+  @Tag("OPS-17")
+  void countsServerAsLiveWhileItReportsWhateverItsClockSays() {
+    try (TestBackend backend = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(backend)) {
+      ServerRegistry servers = engine.registry.servers();
+      for (int report = 0; report < 2; report++) {
+        servers.put(
+            ServerReports.toReport(server("late", Duration.ofHours(1)), Map.of()), deadline());
+        servers.put(
+            ServerReports.toReport(server("soon", Duration.ofHours(-1)), Map.of()), deadline());
+        servers.others(deadline());
+      }
+      assertEquals(
+          List.of(true, true), servers.others(deadline()).stream().map(Peer::live).toList());
+
+      engine.clock.advance(Duration.ofMinutes(2));
+
+      assertEquals(
+          List.of(false, false), servers.others(deadline()).stream().map(Peer::live).toList());
     }
   }
 

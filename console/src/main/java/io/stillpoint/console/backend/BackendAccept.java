@@ -1,0 +1,38 @@
+package io.stillpoint.console.backend;
+
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.engine.admin.Recovery;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Acknowledges a rollback, or chooses a database that the server has refused. */
+@Command(
+    name = "backend:accept",
+    header = "Accepts an instance's database after a restore or a failover.",
+    description =
+        "Ends the warning about a database that was rolled back. With --discard-writes, also serves"
+            + " a database that is refused because it is a copy or on an abandoned timeline."
+            + " This command deletes nothing, and every timeline keeps its archives.",
+    footer = {"  backend:accept main", "  backend:accept main --discard-writes"})
+public final class BackendAccept extends ShellCommand {
+  @Parameters(paramLabel = "INSTANCE", description = "The instance whose database is right.")
+  String instance;
+
+  @Option(
+      names = "--discard-writes",
+      description = "Give up the acknowledged writes that a refused database lacks.")
+  boolean discardWrites;
+
+  @Override
+  protected String execute(Shell shell) {
+    return switch (shell.service(Recovery.class).accept(instance, discardWrites)) {
+      case CHOSEN ->
+          "'%s' now serves this database, on a new timeline. Check its tables with backend:recover --dry-run."
+              .formatted(instance);
+      case ACKNOWLEDGED -> "Acknowledged the rollback of '%s'.".formatted(instance);
+      case UNCHANGED -> "'%s' is serving, and has no rollback to acknowledge.".formatted(instance);
+    };
+  }
+}

@@ -1,0 +1,69 @@
+package io.stillpoint.engine.admin.impl;
+
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.Timelines;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Warns of each database that was rolled back, until an operator acknowledges it. */
+@Component(
+    service = {HealthCheck.class, MetricSource.class},
+    property = "hc.name=timelines")
+public final class RollbackCheck implements HealthCheck, MetricSource {
+  private final NameRegistry registry;
+
+  @Activate
+  public RollbackCheck(@Reference NameRegistry registry) {
+    this.registry = registry;
+  }
+
+  @Override
+  public Result execute() {
+    String warnings =
+        instances().stream()
+            .flatMap(instance -> warning(instance).stream())
+            .collect(Collectors.joining(" "));
+    return warnings.isEmpty()
+        ? new Result(Result.Status.OK, "No unacknowledged rollback")
+        : new Result(Result.Status.WARN, warnings);
+  }
+
+  private Optional<String> warning(String instance) {
+    return registry
+        .timelines()
+        .unacknowledgedRollback(instance)
+        .map(
+            timeline ->
+                ("The database of '%1$s' was found rolled back at %2$s, by a restore or a failover."
+                        + " Acknowledged writes may be lost. Check the data, then run backend:accept"
+                        + " %1$s.")
+                    .formatted(instance, Timelines.format(timeline.started())));
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return instances().stream()
+        .map(
+            instance ->
+                new Metric(
+                    "backend_rolled_back",
+                    "1 from a rollback of the database until an operator acknowledges it",
+                    Map.of("backend_instance", instance),
+                    warning(instance).isPresent() ? 1 : 0))
+        .toList();
+  }
+
+  private List<String> instances() {
+    return registry.backends().instances().stream().map(InstanceState::name).distinct().toList();
+  }
+}

@@ -1,0 +1,31 @@
+package io.stillpoint.engine.backend;
+
+/**
+ * Whether an instance's database is the expected one. Unlike a rejection, a verdict is reviewed
+ * every few seconds.
+ *
+ * @param reason for the operator, and may name hosts or paths; can be empty unless refused
+ */
+public record Verdict(Kind kind, String reason) {
+  public static final Verdict ADMITTED = new Verdict(Kind.ADMITTED, "");
+
+  /** The verdict on a service that has just been registered. */
+  static final Verdict UNVERIFIED = pending("");
+
+  /** The possible verdicts. Only an admitted instance serves. */
+  public enum Kind {
+    ADMITTED,
+    /** The server will decide by itself. */
+    PENDING,
+    /** An operator must correct the settings, or choose this database. */
+    REFUSED
+  }
+
+  public static Verdict pending(String reason) {
+    return new Verdict(Kind.PENDING, reason);
+  }
+
+  public static Verdict refused(String reason) {
+    return new Verdict(Kind.REFUSED, reason);
+  }
+}

@@ -1,0 +1,220 @@
+package io.stillpoint.engine.catalog;
+
+import static io.stillpoint.engine.catalog.StoredFields.number;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.item.CanonicalJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the servers' reports in the metadata store, and tells which servers are live and which
+ * instances they reach. Methods that take a deadline block, and fail as {@link NameRegistry} does.
+ * Thread-safe.
+ */
+public final class ServerRegistry {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerRegistry.class);
+
+  static final String COLLECTION = "server";
+
+  private static final String CONTACT = "contact";
+  private static final String INSTANCES = "instances";
+  private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
+  private static final Duration RETENTION = Duration.ofDays(1);
+  private static final int MAX_SERVERS = 10_000;
+
+  /** Whether a server can use an instance. */
+  public enum Reach {
+    SERVING,
+    /** The instance is expected to serve without an operator's help. */
+    CONNECTING,
+    /** The server does not define the instance, refuses it, or it has failed. */
+    NONE
+  }
+
+  /**
+   * What a server says about itself.
+   *
+   * @param contact by that server's clock
+   * @param instances null if the server's version does not report them
+   * @param details the fields that only people read
+   */
+  public record Report(
+      String id,
+      Instant contact,
+      @Nullable Map<String, Reach> instances,
+      Map<String, AttributeValue> details) {
+    /** Assumes that a server that does not report its instances serves them all. */
+    public Reach reach(String instance) {
+      return instances == null ? Reach.SERVING : instances.getOrDefault(instance, Reach.NONE);
+    }
+
+    /** Returns the instances that the server is known to serve. */
+    public List<String> serving() {
+      return instances == null
+          ? List.of()
+          : instances.keySet().stream().filter(name -> reach(name) == Reach.SERVING).toList();
+    }
+  }
+
+  /** Another server's last report, and whether that server is still reporting. */
+  public record Peer(Report report, boolean live) {}
+
+  /** The revision of a row as this server last saw it, and when that sighting stops counting. */
+  private record Sighting(long revision, Countdown silent) {}
+
+  private final NameRegistry registry;
+  private final String id;
+  private final Map<String, Sighting> sightings = new ConcurrentHashMap<>();
+
+  ServerRegistry(NameRegistry registry, @Nullable Path dataFolder) {
+    this.registry = registry;
+    id = readId(dataFolder);
+  }
+
+  private static String readId(@Nullable Path dataFolder) {
+    String id = UUID.randomUUID().toString().substring(0, 8);
+    try {
+      if (dataFolder != null) {
+        Path file = Files.createDirectories(dataFolder.resolve("data")).resolve("server.id");
+        boolean exists = Files.exists(file) && !Files.readString(file).isBlank();
+        return Files.readString(exists ? file : Files.writeString(file, id)).strip();
+      }
+    } catch (IOException e) {
+      LOG.warn("The server's ID will change at the next start: {}", e.toString());
+    }
+    return id;
+  }
+
+  /** Returns this server's ID, which is kept in {@code data/server.id}. */
+  public String id() {
+    return id;
+  }
+
+  public void put(Report report, Deadline deadline) {
+    Bytes value = encode(report);
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      VersionedKeyValueStore rows = lease.service().keyValues();
+      rows.get(COLLECTION, report.id(), deadline)
+          .ifPresentOrElse(
+              row -> rows.update(COLLECTION, row.key(), row.revision(), value, deadline),
+              () -> rows.create(COLLECTION, report.id(), value, deadline));
+    }
+  }
+
+  /** Removes this server's report. */
+  public void leave(Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      VersionedKeyValueStore rows = lease.service().keyValues();
+      rows.get(COLLECTION, id, deadline)
+          .ifPresent(row -> rows.delete(COLLECTION, id, row.revision(), deadline));
+    }
+  }
+
+  /** Returns the other servers by ID, and deletes the reports that have expired. */
+  public List<Peer> others(Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      return others(lease.service(), deadline);
+    }
+  }
+
+  private List<Peer> others(CoordinationStore store, Deadline deadline) {
+    List<Peer> peers = new ArrayList<>();
+    for (VersionedRow row : store.keyValues().list(COLLECTION, "", MAX_SERVERS, deadline)) {
+      Report report = decode(row);
+      boolean live = isLive(row, report);
+      if (!live && age(report).compareTo(RETENTION) > 0) {
+        delete(store, row, deadline);
+      } else if (!report.id().equals(id)) {
+        peers.add(new Peer(report, live));
+      }
+    }
+    return peers;
+  }
+
+  /** Returns the reports of the other servers that are running. */
+  public List<Report> running(Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      return lease.service().hasOtherServers(deadline)
+          ? others(lease.service(), deadline).stream().filter(Peer::live).map(Peer::report).toList()
+          : List.of();
+    }
+  }
+
+  /**
+   * A server is live while its row keeps changing, whatever its clock says. Its clock serves only
+   * as a guess for a row that this server sees for the first time.
+   */
+  private boolean isLive(VersionedRow row, Report report) {
+    Sighting latest =
+        sightings.compute(
+            row.key(),
+            (key, last) -> {
+              if (last != null && last.revision() == row.revision()) {
+                return last;
+              }
+              boolean overdue = last == null && age(report).compareTo(MAX_SILENCE) > 0;
+              return new Sighting(
+                  row.revision(), registry.clock().after(overdue ? Duration.ZERO : MAX_SILENCE));
+            });
+    return !latest.silent().hasPassed();
+  }
+
+  private Duration age(Report report) {
+    return Duration.between(report.contact(), registry.clock().instant());
+  }
+
+  private static void delete(CoordinationStore store, VersionedRow row, Deadline deadline) {
+    try {
+      store.keyValues().delete(COLLECTION, row.key(), row.revision(), deadline);
+    } catch (StaleRevisionException e) {
+      // Its server has returned, or another one has deleted it.
+    }
+  }
+
+  private static Bytes encode(Report report) {
+    Map<String, AttributeValue> item = new HashMap<>(report.details());
+    item.put(CONTACT, AttributeValue.n(report.contact().toEpochMilli()));
+    if (report.instances() != null) {
+      Map<String, AttributeValue> instances = new TreeMap<>();
+      report
+          .instances()
+          .forEach((name, reach) -> instances.put(name, AttributeValue.s(reach.name())));
+      item.put(INSTANCES, new AttributeValue.M(instances));
+    }
+    return CanonicalJson.encode(item);
+  }
+
+  private static Report decode(VersionedRow row) {
+    Map<String, AttributeValue> item = CanonicalJson.decodeItem(row.value());
+    Map<String, Reach> instances = null;
+    if (item.get(INSTANCES) instanceof AttributeValue.M stored) {
+      instances = new TreeMap<>();
+      for (String name : stored.values().keySet()) {
+        instances.put(name, Reach.valueOf(StoredFields.text(stored.values(), name)));
+      }
+    }
+    return new Report(row.key(), Instant.ofEpochMilli(number(item, CONTACT)), instances, item);
+  }
+}

@@ -1,0 +1,234 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceProperties;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.catalog.timeline.History;
+import io.stillpoint.engine.catalog.timeline.InstanceRecord;
+import io.stillpoint.engine.catalog.timeline.StampEntry;
+import io.stillpoint.engine.catalog.timeline.Timeline;
+import io.stillpoint.engine.catalog.timeline.Witness;
+import io.stillpoint.protocol.error.ServiceException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets an instance serve only while its database is the registered one, on the registered timeline
+ * (OPS-17). An instance in memory has no history, and always may. See docs/internals/timelines.md.
+ *
+ * <p>Methods that take a deadline block, and fail as {@link NameRegistry} does. Thread-safe.
+ */
+public final class Timelines {
+  /** How often each server verifies and stamps each instance. */
+  public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  static final String COLLECTION = "instance";
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final @Nullable Path folder;
+  private final Map<String, Tracked> instances = new ConcurrentHashMap<>();
+
+  /** What this server remembers of an instance. The lock admits one check at a time. */
+  private record Tracked(Witness witness, Probation probation, Lock lock) {}
+
+  /**
+   * The database to check.
+   *
+   * @param address identifies the place of the database among all servers
+   * @param stores leases the metadata store
+   */
+  record Target(
+      InstanceProperties properties,
+      StorageEngine storage,
+      String address,
+      Supplier<Lease<CoordinationStore>> stores) {
+    String name() {
+      return properties.name();
+    }
+
+    boolean shared() {
+      return properties.updateMode() == UpdateMode.OVERLAPPING;
+    }
+
+    String describe() {
+      return properties.location().isEmpty() ? "its database" : properties.location();
+    }
+
+    /** Leases for one call, so that a slow database cannot hold up a move of the store. */
+    <T> T call(Function<CoordinationStore, T> call) {
+      try (Lease<CoordinationStore> store = stores.get()) {
+        return call.apply(store.service());
+      }
+    }
+  }
+
+  /**
+   * Creates the verifier.
+   *
+   * @param folder the data folder, or null if the server has none
+   */
+  Timelines(BackendDirectory backends, NameRegistry registry, @Nullable Path folder) {
+    this.backends = backends;
+    this.registry = registry;
+    this.folder = folder;
+  }
+
+  /**
+   * Returns the history that this server last verified for an instance. It is empty for an instance
+   * in memory, and until the first stamp. Does not block.
+   */
+  public Optional<History> history(String instance) {
+    return lastVerified(instance).map(InstanceRecord::history);
+  }
+
+  /** Returns the timeline that an instance's last rollback began, until it is acknowledged. */
+  public Optional<Timeline> unacknowledgedRollback(String instance) {
+    return lastVerified(instance).flatMap(InstanceRecord::unacknowledgedRollback);
+  }
+
+  private Optional<InstanceRecord> lastVerified(String instance) {
+    return Optional.ofNullable(instances.get(instance)).flatMap(known -> known.witness().get());
+  }
+
+  /** Verifies and stamps an instance that is serving, and withdraws its admission if it fails. */
+  public void review(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      backends.admission().decide(lease, verify(lease, deadline));
+    }
+  }
+
+  /**
+   * Makes sure that this server's database is the registered one before it gets a table. An empty
+   * instance may serve before its first stamp, or while another server has a private one of that
+   * name.
+   */
+  void registerIfNecessary(String instance, Deadline deadline) {
+    boolean mayBeAnothers = registry.isShared() && !backends.isShared(instance);
+    if (backends.isServing(instance) && (mayBeAnothers || history(instance).isEmpty())) {
+      review(instance, deadline);
+    }
+  }
+
+  /** Returns the verdict on a leased instance, which need not be admitted. */
+  Verdict verify(Lease<StorageEngine> lease, Deadline deadline) {
+    if (!lease.properties().durable()) {
+      instances.remove(lease.properties().name());
+      return Verdict.ADMITTED;
+    }
+    return check(lease, TimelineCheck::verify, deadline);
+  }
+
+  /** Returns whether a database has the last stamp that this server has verified, if any. */
+  boolean isUpToDate(String instance, StorageEngine candidate, Deadline deadline) {
+    History expected = history(instance).orElse(null);
+    if (expected == null) {
+      return true;
+    }
+    History found = StampEntry.read(candidate, instance, deadline).history();
+    return found != null && found.continues(expected);
+  }
+
+  /**
+   * Starts a new timeline on an instance's refused database, which the control plane then admits.
+   *
+   * @throws ServiceException if the instance is not connected, or has been admitted meanwhile
+   */
+  public void choose(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+      if (lease == null) {
+        throw ServiceException.validation("The instance has just changed. See backend:list.");
+      }
+      backends.admission().decide(lease, check(lease, TimelineCheck::choose, deadline));
+    }
+  }
+
+  /** Ends the warning about a serving instance's rollbacks, on all servers. */
+  public void acknowledge(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      InstanceRecord unused = check(lease, TimelineCheck::acknowledge, deadline);
+    }
+  }
+
+  private <T> T check(
+      Lease<StorageEngine> lease, Function<TimelineCheck, T> action, Deadline deadline) {
+    Target target = target(lease);
+    Tracked known =
+        instances.computeIfAbsent(
+            target.name(),
+            name ->
+                new Tracked(
+                    new Witness(folder, name),
+                    new Probation(backends.clock()),
+                    new ReentrantLock()));
+    acquire(known.lock(), target.name(), deadline);
+    try {
+      while (true) {
+        try {
+          return action.apply(
+              new TimelineCheck(registry, target, known.witness(), known.probation(), deadline));
+        } catch (StaleRevisionException e) {
+          if (deadline.hasPassed()) {
+            throw e;
+          }
+        }
+      }
+    } finally {
+      known.lock().unlock();
+    }
+  }
+
+  private static void acquire(Lock lock, String instance, Deadline deadline) {
+    try {
+      if (lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new TransientException("The instance '" + instance + "' is still being verified.");
+  }
+
+  private Target target(Lease<StorageEngine> lease) {
+    InstanceProperties instance = lease.properties();
+    return new Target(
+        instance,
+        lease.service(),
+        address(instance),
+        () -> registry.leaseToVerify(instance.name()));
+  }
+
+  /**
+   * The same path names a different file on each server. A path within the data folder stays the
+   * same when the folder moves.
+   */
+  private String address(InstanceProperties instance) {
+    if (instance.updateMode() == UpdateMode.OVERLAPPING || folder == null) {
+      return instance.location();
+    }
+    return registry.servers().id() + ":" + instance.location().replace(folder.toString(), "");
+  }
+
+  /** Formats a time for the operator. */
+  public static String format(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}
