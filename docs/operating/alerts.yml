@@ -52,6 +52,12 @@ groups:
         annotations:
           summary: "Writes to {{ $labels.backend_instance }} keep failing on {{ $labels.instance }}. See the server log."
 
+      - alert: StillpointDatabaseRolledBack
+        expr: stillpoint_backend_rolled_back == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The database of {{ $labels.backend_instance }} was rolled back. Writes may be lost. See health:check."
+
       - alert: StillpointDiskLow
         expr: stillpoint_disk_free_bytes / stillpoint_disk_size_bytes < 0.1
         for: 10m

@@ -145,7 +145,7 @@ class ConfigurationIT {
     files.append(OTHER, "schema=stillpoint");
 
     files.awaitProblem(HOME, "does not hold it");
-    files.awaitProblem(OTHER, "does not hold them");
+    files.awaitProblem(OTHER, "is another database or an outdated copy");
   }
 
   @Test

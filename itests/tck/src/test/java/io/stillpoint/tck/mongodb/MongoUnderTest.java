@@ -11,6 +11,7 @@ import io.stillpoint.mongodb.Settings;
 import io.stillpoint.mongodb.testing.ClusterClient;
 import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotBehavior.Ending;
 import io.stillpoint.tck.harness.SnapshotHooks;
@@ -85,6 +86,12 @@ final class MongoUnderTest implements BackendUnderTest {
         UpdateMode.OVERLAPPING.name(),
         BackendProperties.DURABLE,
         true);
+  }
+
+  /** A round of a catalog race creates or drops a collection, so only a soak runs them all. */
+  @Override
+  public int repetitions(int usual) {
+    return Contracts.isBusy() && !Contracts.isSample() ? usual / 5 : usual;
   }
 
   @Override

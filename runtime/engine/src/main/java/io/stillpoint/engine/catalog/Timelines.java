@@ -42,6 +42,9 @@ public final class Timelines {
 
   static final String COLLECTION = "instance";
 
+  /** A check starts over whenever another server stamps the instance at the same time. */
+  private static final int MAX_ATTEMPTS = 20;
+
   private final BackendDirectory backends;
   private final NameRegistry registry;
   private final @Nullable Path folder;
@@ -181,12 +184,12 @@ public final class Timelines {
                     new ReentrantLock()));
     acquire(known.lock(), target.name(), deadline);
     try {
-      while (true) {
+      for (int attempt = 1; ; attempt++) {
         try {
           return action.apply(
               new TimelineCheck(registry, target, known.witness(), known.probation(), deadline));
         } catch (StaleRevisionException e) {
-          if (deadline.hasPassed()) {
+          if (attempt == MAX_ATTEMPTS || deadline.hasPassed()) {
             throw e;
           }
         }

@@ -176,7 +176,7 @@ final class BackupServer implements AutoCloseable {
   }
 
   StoredTable stored(String table) {
-    return backend.storage().tables(TestEngine.deadline()).stream()
+    return backend.tables().stream()
         .filter(each -> each.name().equals(table))
         .findAny()
         .orElseThrow();

@@ -6,7 +6,9 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.sqlite.Settings;
@@ -17,6 +19,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -175,6 +178,13 @@ public final class TestBackend implements AutoCloseable {
 
   public StorageEngine storage() {
     return storage;
+  }
+
+  /** Lists the instance's tables, without the one that every instance has for its stamps. */
+  public List<StoredTable> tables() {
+    return storage.tables(Deadline.after(Duration.ofSeconds(30))).stream()
+        .filter(table -> !table.id().equals(SystemTables.STAMPS.id()))
+        .toList();
   }
 
   public CoordinationStore coordination() {

@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.json.JsonFields;
@@ -54,7 +55,12 @@ public final class StampEntry {
 
   public static StampEntry read(StorageEngine storage, String instance, Deadline deadline) {
     EntryKey key = new EntryKey(Bytes.utf8(instance), Bytes.EMPTY);
-    TableRevision table = storage.describe(TABLE, deadline).map(StoredTable::at).orElse(null);
+    TableRevision table =
+        storage
+            .describe(TABLE, deadline)
+            .filter(found -> found.state() == TableState.LIVE)
+            .map(StoredTable::at)
+            .orElse(null);
     if (table == null) {
       return new StampEntry(storage, key, null, null);
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class TimelineMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TimelineMonitor.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration CLOSE_POLL_INTERVAL = Duration.ofMillis(2);
 
   private final BackendDirectory backends;

@@ -204,7 +204,7 @@ class SnapshotAdminTest {
   @Tag("CASS-1")
   void logicalCopySurvivesAlterButNotDelete() {
     table("Numbers", 5000);
-    StoredTable table = backend.storage().tables(defaultDeadline()).get(0);
+    StoredTable table = backend.tables().get(0);
     try (EntryCursor items = new LogicalCopy(backends, LocatedTable.of("local", table)).items()) {
       Set<Entry> seen = new HashSet<>(Set.of(items.next()));
       backend

@@ -10,10 +10,13 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.KeyRange;
@@ -24,6 +27,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Stages;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -31,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -157,7 +162,7 @@ class GuardedStorageTest {
     CompletionException failed =
         assertThrows(
             CompletionException.class,
-            () -> storage.commit(null, defaultDeadline()).toCompletableFuture().join());
+            () -> storage.commit(anyBatch(), defaultDeadline()).toCompletableFuture().join());
     assertTrue(failed.getCause() instanceof OutcomeUnknownException, failed::toString);
     assertEquals(
         "threw java.lang.NoClassDefFoundError: com/example/Missing in read", violations.get(0));
@@ -279,10 +284,38 @@ class GuardedStorageTest {
   void reportsUnknownOutcomeForOverdueCommit() {
     CompletableFuture<CommitOutcome> never = new CompletableFuture<>();
     CompletableFuture<CommitOutcome> response =
-        guarded(() -> never).commit(null, Deadline.after(NO_GRACE)).toCompletableFuture();
+        guarded(() -> never).commit(anyBatch(), Deadline.after(NO_GRACE)).toCompletableFuture();
     monitor.cancelOverdueCalls(NO_GRACE);
     assertTrue(response.join() instanceof CommitOutcome.Unknown);
     monitor.cancelOverdueCalls(NO_GRACE);
     assertEquals(1, violations.size(), "reported violations");
+  }
+
+  @Test
+  void countsFailedWritesOfClientsWhileStampsSucceed() {
+    Deadline deadline = defaultDeadline();
+    CommitOutcome full = new CommitOutcome.Transient("The disk is full.");
+    CommitOutcome applied = new CommitOutcome.Applied(Map.of());
+    for (int i = 0; i < 3; i++) {
+      guarded(() -> CompletableFuture.completedFuture(full))
+          .commit(anyBatch(), deadline)
+          .toCompletableFuture()
+          .join();
+      guarded(() -> CompletableFuture.completedFuture(applied))
+          .commit(batchOf(SystemTables.STAMPS.id()), deadline)
+          .toCompletableFuture()
+          .join();
+    }
+
+    assertTrue(monitor.writeFailures().problem().isPresent());
+  }
+
+  private static Batch anyBatch() {
+    return batchOf(new TableId(UUID.randomUUID()));
+  }
+
+  private static Batch batchOf(TableId table) {
+    Change put = Change.put(table, 0, EntryKey.LEAST, Expectation.any(), Bytes.EMPTY);
+    return new Batch(WriteId.fresh(), List.of(new TableRevision(table, 1)), List.of(put));
   }
 }

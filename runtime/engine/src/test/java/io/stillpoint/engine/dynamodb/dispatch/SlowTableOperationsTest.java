@@ -207,7 +207,7 @@ class SlowTableOperationsTest {
 
   /** Enables deletion protection for the only table on 'far'. */
   private void changeTableDirectly() {
-    StoredTable stored = far.storage().tables(TestEngine.deadline()).get(0);
+    StoredTable stored = far.tables().get(0);
     TableDefinition table = TableDocument.decode(stored.document());
     TableDefinition changed =
         table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), true);

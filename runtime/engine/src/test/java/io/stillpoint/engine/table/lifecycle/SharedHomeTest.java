@@ -84,7 +84,7 @@ class SharedHomeTest {
           "the far instance serves",
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
       try (TestBackend second = TestBackend.onPostgres(home, null)) {
-        assertEquals(List.of(), second.storage().tables(TestEngine.deadline()));
+        assertEquals(List.of(), second.tables());
         ServiceException error = assertThrows(ServiceException.class, () -> engine.create(create));
         assertTrue(error.getMessage().contains("would not find a table on 'far'"));
       }
@@ -232,7 +232,7 @@ class SharedHomeTest {
 
   /** Advances each table's revision, as the transition to ACTIVE would. */
   private void advanceRevisions() {
-    for (StoredTable table : backend.storage().tables(TestEngine.deadline())) {
+    for (StoredTable table : backend.tables()) {
       StoredTable unused =
           backend
               .storage()
@@ -280,6 +280,6 @@ class SharedHomeTest {
   }
 
   private List<String> backendTables() {
-    return backend.storage().tables(TestEngine.deadline()).stream().map(StoredTable::name).toList();
+    return backend.tables().stream().map(StoredTable::name).toList();
   }
 }

@@ -75,7 +75,7 @@ class TableDeletionTest {
                 "delete",
                 (arguments, real) -> {
                   if (deletes.incrementAndGet() == 1) {
-                    StoredTable table = backend.storage().tables(TestEngine.deadline()).get(0);
+                    StoredTable table = backend.tables().get(0);
                     blocked.set(Optional.of(table.deleting(table.revision())));
                     Object unused = real.get();
                   }
@@ -144,13 +144,13 @@ class TableDeletionTest {
           "{\"TableNames\":[\"Kept\"]}",
           engine.list("{}"),
           "[RT-11/kept] a resumed deletion is validated again");
-      assertEquals(1, backend.storage().tables(TestEngine.deadline()).size());
+      assertEquals(1, backend.tables().size());
     }
   }
 
   private void alter(UnaryOperator<TableDefinition> change) {
     StorageEngine storage = backend.storage();
-    StoredTable table = storage.tables(TestEngine.deadline()).get(0);
+    StoredTable table = backend.tables().get(0);
     TableDefinition next = change.apply(TableDocument.decode(table.document()));
     StoredTable unused =
         storage.alter(
@@ -242,10 +242,7 @@ class TableDeletionTest {
                   TestEngine.deadline());
       engine.delete("Kept");
       await("the name is gone", () -> engine.list("{}").equals("{\"TableNames\":[]}"));
-      assertEquals(
-          List.of(),
-          far.storage().tables(TestEngine.deadline()),
-          "the name is free on both instances");
+      assertEquals(List.of(), far.tables(), "the name is free on both instances");
     }
   }
 }

@@ -107,7 +107,8 @@ class TableLifecycleTest {
     StorageEngine storage =
         storage(
             (proxy, method, arguments) -> {
-              if (!method.getName().equals("create")) {
+              if (!method.getName().equals("create")
+                  || !((NewTable) arguments[0]).name().equals("Half")) {
                 return method.invoke(backend.storage(), arguments);
               }
               StoredTable created = StoredTable.created((NewTable) arguments[0]);
@@ -201,7 +202,7 @@ class TableLifecycleTest {
     try (TestEngine engine = TestEngine.on(backend)) {
       engine.create(CREATE);
       engine.awaitStatus("Half", "ACTIVE");
-      StoredTable stored = backend.storage().tables(TestEngine.deadline()).get(0);
+      StoredTable stored = backend.tables().get(0);
       engine.awaitSettled();
       engine.registry.remove(TestEngine.ACCOUNT, "Half", stored.id(), TestEngine.deadline());
       ServiceException error = assertThrows(ServiceException.class, () -> engine.create(CREATE));
@@ -242,7 +243,7 @@ class TableLifecycleTest {
   }
 
   private List<String> backendTables() {
-    return backend.storage().tables(TestEngine.deadline()).stream().map(StoredTable::name).toList();
+    return backend.tables().stream().map(StoredTable::name).toList();
   }
 
   private static StorageEngine storage(InvocationHandler calls) {

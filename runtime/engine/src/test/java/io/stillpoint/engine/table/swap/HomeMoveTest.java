@@ -183,10 +183,14 @@ class HomeMoveTest {
         "right",
         step -> {
           if (step == Step.COPIED) {
-            assertHome("local", start("b", "local"));
+            try (SwapServer starting = start("b", "local")) {
+              assertHome("local", starting);
+            }
           }
         });
-    assertHome("local", start("c", "right"));
+    try (SwapServer starting = start("c", "right")) {
+      assertHome("local", starting);
+    }
     move(server, "right", step -> {});
     assertHome("right", server);
   }

@@ -164,7 +164,7 @@ class PostgresSwapTest {
                   "Other servers share the metadata store and would not find a table on 'own', "
                       + "which is private to each server."),
               violations);
-          assertTrue(other.storage().tables(defaultDeadline()).isEmpty());
+          assertTrue(other.tables().isEmpty());
         }
         one.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "own", false);
         one.awaitState("Music", "CUT_OVER");

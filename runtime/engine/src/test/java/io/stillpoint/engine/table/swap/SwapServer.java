@@ -364,7 +364,7 @@ final class SwapServer implements AutoCloseable {
   }
 
   StoredTable stored(String instance, String table) {
-    return instances.get(instance).storage().tables(Deadline.after(TIMEOUT)).stream()
+    return instances.get(instance).tables().stream()
         .filter(stored -> stored.name().equals(table))
         .findFirst()
         .orElse(null);
