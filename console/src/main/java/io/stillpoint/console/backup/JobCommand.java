@@ -24,7 +24,9 @@ abstract class JobCommand extends ShellCommand {
 
   /** Describes the result of the completed job. */
   String describe(Backups backups, JobSummary job) {
-    return "Table '" + job.table() + "' is ACTIVE: " + JobList.formatProgress(job) + ".";
+    return "Table '%s' is ACTIVE: %s.\n%s"
+        .formatted(job.table(), JobList.formatProgress(job), job.problem())
+        .strip();
   }
 
   /** Returns the output for the completed job. */

@@ -14,6 +14,8 @@ import io.stillpoint.engine.admin.JobSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -73,23 +75,35 @@ final class RestoreAll {
     if (!command.output.isJson()) {
       ProgressReporter.printToSession(format(plan) + "\n");
     }
-    List<String> failures = finish(shell, recovery.start(request), command);
+    Outcome outcome = finish(shell, recovery.start(request), command);
     if (resumeTtl) {
       recovery.resumeTtl(request);
     }
-    String result = command.output.render(recovery.plan(request), RestoreAll::format);
-    if (!failures.isEmpty()) {
+    String warnings = String.join("\n", outcome.warnings());
+    String result =
+        command.output.render(
+            recovery.plan(request), shown -> (format(shown) + "\n\n" + warnings).strip());
+    if (!outcome.failures().isEmpty()) {
       throw CommandException.failedWithOutput(
           result,
           "The recovery is incomplete. Remove what causes you can, and repeat the command:\n"
-              + String.join("\n", failures));
+              + String.join("\n", outcome.failures()));
     }
     return result;
   }
 
-  /** Follows the jobs, and returns a line for each table or key that was not restored. */
-  private static List<String> finish(Shell shell, Plan started, JobCommand command) {
+  /**
+   * How the jobs of a recovery have ended.
+   *
+   * @param failures a line for each table or key that was not restored
+   * @param warnings the distinct warnings of the completed jobs
+   */
+  private record Outcome(List<String> failures, Set<String> warnings) {}
+
+  /** Follows the jobs. */
+  private static Outcome finish(Shell shell, Plan started, JobCommand command) {
     List<String> failures = new ArrayList<>();
+    Set<String> warnings = new TreeSet<>();
     for (TableStep table : started.tables()) {
       if (table.action() == Action.BLOCKED) {
         failures.add(table.table() + ": " + table.note());
@@ -97,13 +111,15 @@ final class RestoreAll {
         JobSummary job = command.follow(shell, table.job());
         if (job.finished() && !job.state().equals("COMPLETED")) {
           failures.add(table.table() + ": " + job.problem());
+        } else if (job.finished() && !job.problem().isEmpty()) {
+          warnings.add(job.problem());
         }
       }
     }
     started.keys().stream()
         .filter(key -> key.action() == Action.BLOCKED)
         .forEach(key -> failures.add("Key " + key.name() + ": " + key.note()));
-    return failures;
+    return new Outcome(failures, warnings);
   }
 
   private static String format(Plan plan) {

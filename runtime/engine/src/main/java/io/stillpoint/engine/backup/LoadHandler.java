@@ -49,6 +49,8 @@ final class LoadHandler extends BackupJobHandler {
   /** The number of items that the table's watermark must cover. */
   private long loadedItems;
 
+  private String warning = "";
+
   LoadHandler(
       BackupContext context,
       ExecutorService helpers,
@@ -91,6 +93,7 @@ final class LoadHandler extends BackupJobHandler {
           "Table '" + job().table().name() + "' does not exist. Send the request again.");
     }
     if (table.definition().status() != TableStatus.CREATING) {
+      flush(table);
       return complete();
     }
     // Snapshot permits cover at most half of an instance's pool, so loads use at most a quarter.
@@ -178,6 +181,7 @@ final class LoadHandler extends BackupJobHandler {
     if (!cursor.isExhausted()) {
       return CONTINUE;
     }
+    flush(target.copy());
     TableDefinition table = target.copy().definition();
     String saved = job().get(BackupJob.Parameter.SETTINGS);
     if (saved != null) {
@@ -201,6 +205,16 @@ final class LoadHandler extends BackupJobHandler {
                     .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
     context.onStep().accept(BackupStep.ACTIVATED);
     return complete();
+  }
+
+  /** An attempt that finds the table complete flushes again, because the result is not stored. */
+  private void flush(LocatedTable table) {
+    warning = new TableData(context.backends(), table).flush().note().orElse("");
+  }
+
+  @Override
+  String warning() {
+    return warning;
   }
 
   private void checkpoint(BatchLoader loader, TableData target) {
@@ -234,6 +248,7 @@ final class LoadHandler extends BackupJobHandler {
     }
     Optional<LocatedTable> table = context.locate(job().table());
     if (table.isPresent() && table.get().definition().status() != TableStatus.CREATING) {
+      flush(table.get());
       return false;
     }
     table.ifPresent(

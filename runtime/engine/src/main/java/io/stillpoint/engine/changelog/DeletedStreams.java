@@ -25,6 +25,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.SystemTables;
@@ -102,6 +103,7 @@ public final class DeletedStreams {
         return false;
       }
     }
+    Flush.run(backends, sealed.instance(), deadline);
     JsonWriter row = new JsonWriter().object().member("instance", sealed.instance());
     Bytes value = row.member("table", TableDocument.encode(table).utf8()).endObject().toBytes();
     streams.forEach(

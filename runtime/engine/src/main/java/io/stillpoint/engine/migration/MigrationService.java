@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.Checkpoint.Phase;
 import io.stillpoint.engine.migration.MigrationJobs.Target;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -263,6 +265,8 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public void forceFinish(String account, String table) {
+    Flush flush =
+        retry(() -> new TableData(context.backends(), locateCopy(account, table)).flush());
     change(
         account,
         table,
@@ -272,8 +276,11 @@ public final class MigrationService implements Migrations, AutoCloseable {
           }
           state.listed = context.now();
           state.notes =
-              List.of(
-                  "Finished by force. Later changes at the source may be missing, and the stream, point-in-time recovery and deletion protection are off. Check the indexes with table:verify --repair.");
+              Stream.concat(
+                      Stream.of(
+                          "Finished by force. Later changes at the source may be missing, and the stream, point-in-time recovery and deletion protection are off. Check the indexes with table:verify --repair."),
+                      flush.note().stream())
+                  .toList();
         });
     retry(
         () -> {

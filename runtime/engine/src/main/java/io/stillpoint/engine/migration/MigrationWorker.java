@@ -5,6 +5,7 @@ import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backup.BatchLoader;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.Checkpoint.Phase;
 import io.stillpoint.format.table.TableDefinition;
@@ -13,6 +14,7 @@ import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Advances a migration from one {@link Checkpoint}, which the caller saves after each step. */
@@ -158,8 +160,9 @@ final class MigrationWorker implements AutoCloseable {
       // A disabled stream, or a shard that is not known yet, would look quiet too.
       stream.list();
       if (stream.isQuiet(state.quietSeconds) && context.now().isBefore(state.finishExpires)) {
+        Flush flush = copy.flush();
         writable = finalSettings.toWritable(table, context.now());
-        state.notes = List.copyOf(finalSettings.notes);
+        state.notes = Stream.concat(finalSettings.notes.stream(), flush.note().stream()).toList();
       }
     }
   }

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrates between two engines in this process, through a {@link FaultProxy}. */
 @Tag("BKP-10")
@@ -61,7 +62,9 @@ class MigrationTest {
   private volatile TestClock clock;
 
   private final TestBackend sourceBackend = TestBackend.inMemory();
-  private final TestBackend backend = TestBackend.inMemory();
+  private volatile boolean canFlush = true;
+  private final TestBackend backend =
+      TestBackend.inMemory().around("flush", (arguments, real) -> canFlush);
   private final Server source = new Server(sourceBackend, Duration.ofMinutes(1), Duration.ZERO);
   private Server target = new Server(backend, Duration.ofMinutes(1), Duration.ZERO);
   private final FaultProxy proxy = new FaultProxy(source.client, () -> clock.instant());
@@ -503,6 +506,22 @@ class MigrationTest {
 
     assertEquals(source.contents(), target.contents());
     target.client.ok("PutItem", item(1, "x"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void finishesWithNoteIfBackendCannotFlush(boolean force) {
+    canFlush = false;
+    start(0);
+    compare();
+
+    if (force) {
+      target.migrations.forceFinish(ACCOUNT, "Orders");
+    } else {
+      finish();
+    }
+
+    assertContains("does not implement flush", awaitState("FINISHED").notes().toString());
   }
 
   @Test

@@ -28,7 +28,10 @@ final class SwapMutants {
                 "deletes the old copy although the new one may not be durable",
                 TEST + "keepsOldCopyUntilNewOneIsKnownToBeDurable",
                 "RT-5/durable")
-            .edit("admin/impl/SwapAdmin.java", "!context.flush(instance)", "instance.isEmpty()"),
+            .edit(
+                "admin/impl/SwapAdmin.java",
+                "context.flush(instance).unconfirmed()",
+                "instance.isEmpty()"),
         Mutant.ofEngine(
                 "does not replicate the last dirty keys",
                 TEST + "preservesWriteJustBeforePause",

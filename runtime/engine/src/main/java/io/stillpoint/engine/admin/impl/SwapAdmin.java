@@ -199,7 +199,7 @@ public final class SwapAdmin implements Swaps {
     for (Member member : record.members()) {
       String instance =
           context.registration(record, member).map(row -> row.instance()).orElse(null);
-      if (instance != null && !context.flush(instance)) {
+      if (instance != null && context.flush(instance).unconfirmed()) {
         throw new AdminException(
             ("The old copy of '%s' is kept, because the backend of '%s' cannot confirm that the new one is durable: it does not implement flush. "
                     + "Update the backend, or create a backup and then run this in the shell: swap:finish %1$s --account %s --force")

@@ -196,6 +196,11 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
     }
   }
 
+  /** Has this copy's instance force its loads to stable storage. See {@link Flush#run}. */
+  public Flush flush() {
+    return Flush.run(backends, copy.instance(), defaultDeadline());
+  }
+
   /** Deletes entries, except those that have been written again since they were read. */
   public void deleteUnchanged(int space, Collection<Entry> entries) {
     TableId id = copy.stored().id();

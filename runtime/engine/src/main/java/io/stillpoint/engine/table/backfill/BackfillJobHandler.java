@@ -15,6 +15,7 @@ import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
@@ -189,6 +190,7 @@ final class BackfillJobHandler implements JobHandler {
 
   /** Marks the index ACTIVE. If the definition changes concurrently, the next step retries. */
   private Step activate() {
+    Flush.run(backends, payload.instance(), defaultDeadline());
     try (Lease<StorageEngine> lease = backends.lease(payload.instance())) {
       Optional<StoredTable> stored = lease.service().describe(payload.table(), defaultDeadline());
       if (stored.isPresent() && stored.get().state() == TableState.LIVE) {

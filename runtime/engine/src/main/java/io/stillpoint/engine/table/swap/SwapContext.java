@@ -2,9 +2,7 @@ package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
-import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecord;
@@ -13,6 +11,7 @@ import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.support.hook.StepListener;
@@ -57,14 +56,9 @@ public record SwapContext(
     return altered;
   }
 
-  /**
-   * Has an instance force its loads to stable storage. Returns false if it claims to be durable but
-   * cannot confirm that. The operator accepted a volatile instance when starting the swap.
-   */
-  public boolean flush(String instance) {
-    try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      return !lease.properties().durable() || lease.service().flush(defaultDeadline());
-    }
+  /** Has an instance force its loads to stable storage. See {@link Flush#run}. */
+  public Flush flush(String instance) {
+    return Flush.run(backends, instance, defaultDeadline());
   }
 
   public Instant now() {
