@@ -46,7 +46,9 @@ public record JobStatus(
     QUEUED,
     WAITING,
     VERIFYING,
-    COPYING
+    COPYING,
+    /** A restore or import has loaded everything, and its table may already be ACTIVE. */
+    ACTIVATING
   }
 
   /**
@@ -58,6 +60,10 @@ public record JobStatus(
   public record Activity(Phase phase, Instant started, long items, long bytes, long total) {
     static Activity begin(Phase phase, long total, Instant now) {
       return new Activity(phase, now, 0, 0, total);
+    }
+
+    Activity in(Phase next) {
+      return new Activity(next, started, items, bytes, total);
     }
 
     Activity at(long newItems, long newBytes) {

@@ -85,16 +85,21 @@ final class LoadHandler extends BackupJobHandler {
   private Step prepare() {
     boolean creating = hasActiveIntent();
     LocatedTable table = context.locate(job().table()).orElse(null);
+    // A client cannot delete the table of a running job before it is ACTIVE.
+    if (table == null && status().activity().phase() == Phase.ACTIVATING) {
+      warning = "The table was deleted after it had become ACTIVE.";
+      return completeActivated();
+    }
+    if (table != null && table.definition().status() != TableStatus.CREATING) {
+      flush(table);
+      return completeActivated();
+    }
     if (creating || (table == null && !creationDeadline.hasPassed())) {
       return waitFor("Waiting for the table to be created.");
     }
     if (table == null) {
       throw new BackupException(
           "Table '" + job().table().name() + "' does not exist. Send the request again.");
-    }
-    if (table.definition().status() != TableStatus.CREATING) {
-      flush(table);
-      return complete();
     }
     // Snapshot permits cover at most half of an instance's pool, so loads use at most a quarter.
     int limit = Math.max(1, context.properties(table.instance()).permits() / 2);
@@ -182,6 +187,7 @@ final class LoadHandler extends BackupJobHandler {
       return CONTINUE;
     }
     flush(target.copy());
+    save(status().withActivity(status().activity().in(Phase.ACTIVATING)));
     TableDefinition table = target.copy().definition();
     String saved = job().get(BackupJob.Parameter.SETTINGS);
     if (saved != null) {
@@ -197,13 +203,18 @@ final class LoadHandler extends BackupJobHandler {
             target.copy(),
             table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
     context.tables().update(active.stored(), active.instance());
-    table
+    context.onStep().accept(BackupStep.ACTIVATED);
+    return completeActivated();
+  }
+
+  private Step completeActivated() {
+    job()
+        .table()
         .setting(RestoreSummary.ORIGIN)
         .ifPresent(
             lost ->
                 new Metadata(context.registry())
                     .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
-    context.onStep().accept(BackupStep.ACTIVATED);
     return complete();
   }
 

@@ -151,6 +151,28 @@ class BackupJobTest extends BackupFixture {
   }
 
   @Test
+  @Tag("BKP-4")
+  void completesRestoreWhoseTableIsDeletedOnceActive() {
+    String id = server.backUp();
+    server.onStep =
+        step -> {
+          if (step == BackupStep.ACTIVATED) {
+            server.client.ok("DeleteTable", "{'TableName':'Copy'}");
+            server.awaitAbsent("Copy");
+            throw new TransientException("The connection was lost.");
+          }
+        };
+    String restore = server.backups.restore(id, "Copy", null);
+    await(
+        "the job has finished",
+        () -> {
+          server.engine.clock.advance(Duration.ofSeconds(1));
+          return server.service.jobs().find(restore).orElseThrow().status().isFinished();
+        });
+    assertEquals(5, server.expect(restore, "COMPLETED").progress().done());
+  }
+
+  @Test
   @Tag("BKP-7")
   void reportsProgressAndRemovesCanceledBackup() throws IOException {
     pauseAt(BackupStep.DATA_WRITTEN);
