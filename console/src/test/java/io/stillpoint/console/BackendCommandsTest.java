@@ -7,16 +7,12 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
-import io.stillpoint.plugins.BackendBundles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.osgi.framework.Bundle;
-import org.osgi.framework.BundleContext;
-import org.osgi.service.cm.ConfigurationAdmin;
 
 /** Tests the output of the commands that inspect backend instances. */
 @Tag("OPS-1")
@@ -27,13 +23,7 @@ class BackendCommandsTest {
       new BackendSummary("pg", "", "", "FAILED", "No route to host.", false, false, "");
 
   private static TestShell shell(Map<String, ?> results) {
-    TestShell.Answer none = arguments -> null;
-    BackendBundles noBundles =
-        new BackendBundles(
-            TestShell.stub(BundleContext.class, Map.of("getBundles", new Bundle[0])),
-            TestShell.stub(ConfigurationAdmin.class, Map.of("listConfigurations", none)),
-            null);
-    return new TestShell(TestShell.stub(Backends.class, results), noBundles);
+    return new TestShell(TestShell.stub(Backends.class, results), TestShell.noBundles());
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.engine.request.Caller;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class SwapCommandsTest {
   private static SwapSummary swap(String state, String phase, Progress progress) {
     return new SwapSummary(
         "id",
-        "1",
+        Caller.DEFAULT_ACCOUNT,
         "Music",
         "local",
         "pg",
@@ -146,6 +147,15 @@ class SwapCommandsTest {
   private static TestShell planning(OptionalLong size, String... blockers) {
     return shell(
         Map.of(
-            "plan", List.of(new SwapPlan("Music", "local", "pg", List.of(blockers), size, size))));
+            "plan",
+            List.of(
+                new SwapPlan(
+                    Caller.DEFAULT_ACCOUNT,
+                    "Music",
+                    "local",
+                    "pg",
+                    List.of(blockers),
+                    size,
+                    size))));
   }
 }

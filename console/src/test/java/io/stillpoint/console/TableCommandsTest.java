@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
@@ -34,7 +35,10 @@ class TableCommandsTest {
          "ItemCount":7,"IndexSizeBytes":90}]}}""";
 
   private static TestShell shell(Map<String, ?> results) {
-    return new TestShell(TestShell.stub(Tables.class, results));
+    return new TestShell(
+        TestShell.stub(Tables.class, results),
+        TestShell.stub(Backends.class, Map.of("list", List.of())),
+        TestShell.noBundles());
   }
 
   @Test

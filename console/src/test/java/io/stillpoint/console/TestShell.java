@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.Shell;
+import io.stillpoint.plugins.BackendBundles;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.ConfigurationAdmin;
 
 /** Runs the real commands against stub services, without an OSGi framework. */
 final class TestShell {
@@ -41,6 +45,15 @@ final class TestShell {
               }
               return result instanceof Answer answer ? answer.to(arguments) : result;
             }));
+  }
+
+  /** Returns the service of a server without backend bundles or configured instances. */
+  static BackendBundles noBundles() {
+    Answer none = arguments -> null;
+    return new BackendBundles(
+        stub(BundleContext.class, Map.of("getBundles", new Bundle[0])),
+        stub(ConfigurationAdmin.class, Map.of("listConfigurations", none)),
+        null);
   }
 
   interface Answer {

@@ -1,6 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.request.Caller;
+import java.util.Objects;
 import picocli.CommandLine.Option;
 
 /** The {@code --account} option of commands that name a table. */
@@ -8,11 +9,21 @@ public final class AccountOption {
   @Option(
       names = "--account",
       paramLabel = "ACCOUNT",
-      description = "The account that owns the table (default: ${DEFAULT-VALUE}).")
-  String id = Caller.DEFAULT_ACCOUNT;
+      description = "The account that owns the table (default: " + Caller.DEFAULT_ACCOUNT + ").")
+  String id;
 
   /** Returns the selected account ID. */
   public String id() {
-    return id;
+    return Objects.requireNonNullElse(id, Caller.DEFAULT_ACCOUNT);
+  }
+
+  /** Returns whether a command for all tables covers an account: any, unless one was given. */
+  public boolean covers(String account) {
+    return id == null || id.equals(account);
+  }
+
+  /** Returns an account ID for a table cell or a suggested command: empty for the default one. */
+  public static String unlessDefault(String account) {
+    return account.equals(Caller.DEFAULT_ACCOUNT) ? "" : account;
   }
 }

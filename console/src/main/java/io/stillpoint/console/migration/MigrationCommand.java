@@ -26,8 +26,13 @@ abstract class MigrationCommand extends ShellCommand {
 
   /** Prints the progress until a migration is finished or meets a condition, or else stops. */
   final Summary await(Migrations migrations, String table, Predicate<Summary> condition) {
+    return await(migrations, account.id(), table, condition);
+  }
+
+  private Summary await(
+      Migrations migrations, String owner, String table, Predicate<Summary> condition) {
     for (int polls = 1; ; polls++) {
-      Summary migration = migrations.find(account.id(), table);
+      Summary migration = migrations.find(owner, table);
       if (migration.state().equals("FINISHED") || condition.test(migration)) {
         return migration;
       } else if (migration.state().equals("STOPPED")) {
@@ -53,10 +58,11 @@ abstract class MigrationCommand extends ShellCommand {
   }
 
   /** Waits until the copy is complete, and has the changes that were made before this call. */
-  final Summary awaitFollowing(Migrations migrations, String table) {
+  final Summary awaitFollowing(Migrations migrations, String owner, String table) {
     long start = System.nanoTime();
     return await(
         migrations,
+        owner,
         table,
         migration ->
             migration.state().equals("FOLLOWING")
@@ -74,7 +80,7 @@ abstract class MigrationCommand extends ShellCommand {
     for (Summary each : migrations) {
       table.row(
           each.table(),
-          each.account().equals(new AccountOption().id()) ? "" : each.account(),
+          AccountOption.unlessDefault(each.account()),
           each.source(),
           each.instance(),
           Formats.words(each.state()),

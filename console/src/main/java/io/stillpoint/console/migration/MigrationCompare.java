@@ -35,7 +35,7 @@ public class MigrationCompare extends MigrationCommand {
                 table ->
                     noWait
                         ? migrations.find(account.id(), table)
-                        : awaitFollowing(migrations, table))
+                        : awaitFollowing(migrations, account.id(), table))
             .toList());
   }
 }

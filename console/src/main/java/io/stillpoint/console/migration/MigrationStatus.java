@@ -27,22 +27,16 @@ public final class MigrationStatus extends MigrationCommand {
   @Override
   protected String execute(Shell shell) {
     Migrations migrations = shell.service(Migrations.class);
-    if (tables == null && !follow) {
-      return render(migrations.list());
-    }
-    List<String> names =
-        tables != null
-            ? tables
-            : migrations.list().stream()
-                .filter(each -> each.account().equals(account.id()))
-                .map(Summary::table)
-                .toList();
+    List<Summary> selected =
+        tables == null
+            ? migrations.list().stream().filter(each -> account.covers(each.account())).toList()
+            : tables.stream().map(table -> migrations.find(account.id(), table)).toList();
     return render(
-        names.stream()
-            .map(
-                name ->
-                    follow ? awaitFollowing(migrations, name) : migrations.find(account.id(), name))
-            .toList());
+        follow
+            ? selected.stream()
+                .map(each -> awaitFollowing(migrations, each.account(), each.table()))
+                .toList()
+            : selected);
   }
 
   @Override

@@ -58,7 +58,7 @@ public final class Top extends ReadOnlyCommand {
             traffic("TABLE", busiest.tables(), true),
             traffic("ACCESS KEY", busiest.accessKeys(), false),
             keys);
-    return text.isEmpty() ? "No table was used in the last 10 seconds." : text;
+    return text.isEmpty() ? "No table was used on this server in the last 10 seconds." : text;
   }
 
   private static TextTable traffic(String heading, List<Usage.Traffic> rows, boolean hasUnits) {

@@ -1,16 +1,24 @@
 package io.stillpoint.console.swap;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +57,8 @@ public final class BackendSwap extends ShellCommand {
   @Option(
       names = "--all-from",
       paramLabel = "INSTANCE",
-      description = "Move all tables of this instance.")
+      description =
+          "Move all tables of this instance, in one swap for each account. --account selects one.")
   String source;
 
   @Option(
@@ -65,41 +74,85 @@ public final class BackendSwap extends ShellCommand {
 
   @Override
   protected String execute(Shell shell) {
-    List<String> tables = selectTables(shell);
+    Map<String, List<String>> tablesByAccount = selectTables(shell);
     Swaps swaps = shell.service(Swaps.class);
-    if (!dryRun) {
-      List<SwapSummary> started = swaps.begin(account.id(), tables, target, allowVolatile);
-      BatchLimitWarning.print(shell, started.stream().map(SwapSummary::servingInstance), target);
-      return output.render(started, SwapFormatter::formatSwaps);
+    if (dryRun) {
+      List<SwapPlan> plans = plan(swaps, tablesByAccount);
+      BatchLimitWarning.print(shell, plans.stream().map(SwapPlan::source), target);
+      requireUnblocked(plans, "The swap would be rejected.");
+      return output.render(plans, SwapFormatter::formatPlans);
     }
-    List<SwapPlan> plans = swaps.plan(account.id(), tables, target, allowVolatile);
-    BatchLimitWarning.print(shell, plans.stream().map(SwapPlan::source), target);
-    String report = output.render(plans, SwapFormatter::formatPlans);
-    if (plans.stream().anyMatch(plan -> !plan.blockers().isEmpty())) {
-      throw CommandException.failedWithOutput(report, "The swap would be rejected.");
+    if (tablesByAccount.size() > 1) {
+      // Each swap checks only its own tables when it begins.
+      requireUnblocked(plan(swaps, tablesByAccount), "A table cannot move. Nothing was changed.");
     }
-    return report;
+    List<SwapSummary> started = begin(swaps, tablesByAccount);
+    BatchLimitWarning.print(shell, started.stream().map(SwapSummary::servingInstance), target);
+    return output.render(started, SwapFormatter::formatSwaps);
   }
 
-  private List<String> selectTables(Shell shell) {
+  private List<SwapPlan> plan(Swaps swaps, Map<String, List<String>> tablesByAccount) {
+    List<SwapPlan> plans = new ArrayList<>();
+    tablesByAccount.forEach(
+        (owner, tables) -> plans.addAll(swaps.plan(owner, tables, target, allowVolatile)));
+    return plans;
+  }
+
+  private void requireUnblocked(List<SwapPlan> plans, String failure) {
+    if (plans.stream().anyMatch(plan -> !plan.blockers().isEmpty())) {
+      throw CommandException.failedWithOutput(
+          output.render(plans, SwapFormatter::formatPlans), failure);
+    }
+  }
+
+  private List<SwapSummary> begin(Swaps swaps, Map<String, List<String>> tablesByAccount) {
+    List<SwapSummary> started = new ArrayList<>();
+    try {
+      tablesByAccount.forEach(
+          (owner, tables) -> started.addAll(swaps.begin(owner, tables, target, allowVolatile)));
+      return started;
+    } catch (AdminException e) {
+      if (started.isEmpty()) {
+        throw e;
+      }
+      throw CommandException.failedWithOutput(
+          output.render(started, SwapFormatter::formatSwaps),
+          "Only the listed swaps have started. Use --account to start the others. The next one failed: "
+              + e.getMessage());
+    }
+  }
+
+  private Map<String, List<String>> selectTables(Shell shell) {
     if (Stream.of(table, group, source).filter(selector -> selector != null).count() != 1) {
       throw usageError("Specify exactly one of TABLE, --group and --all-from.");
     }
     if (table != null) {
-      return List.of(table);
+      return Map.of(account.id(), List.of(table));
     }
     if (group != null) {
-      return shell.service(Swaps.class).group(account.id(), group);
+      return Map.of(account.id(), shell.service(Swaps.class).group(account.id(), group));
     }
-    List<String> tables =
+    return tablesOfSource(shell);
+  }
+
+  private Map<String, List<String>> tablesOfSource(Shell shell) {
+    List<TableSummary> onSource =
         shell.service(Tables.class).list().stream()
-            .filter(row -> row.account().equals(account.id()) && row.instance().equals(source))
-            .map(TableSummary::name)
+            .filter(row -> row.instance().equals(source))
             .toList();
-    if (tables.isEmpty()) {
+    Map<String, List<String>> selected =
+        onSource.stream()
+            .filter(row -> account.covers(row.account()))
+            .collect(
+                groupingBy(
+                    TableSummary::account, TreeMap::new, mapping(TableSummary::name, toList())));
+    if (selected.isEmpty()) {
       throw CommandException.failed(
-          "Instance '" + source + "' has no tables. Run table:list to see where they are.");
+          onSource.isEmpty()
+              ? "Instance '" + source + "' has no tables. Run table:list to see where they are."
+              : "Instance '%s' has only tables of other accounts. Omit --account to move them."
+                  .formatted(source));
     }
-    return tables;
+    return selected;
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.console.swap;
 
+import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Progress;
@@ -18,10 +19,18 @@ final class SwapFormatter {
   static String formatPlans(List<SwapPlan> plans) {
     TextTable table =
         new TextTable(
-            "TABLE", "SOURCE", "TARGET", "#ITEMS", "#SIZE", "#ESTIMATED TIME", "BLOCKERS");
+            "TABLE",
+            "ACCOUNT",
+            "SOURCE",
+            "TARGET",
+            "#ITEMS",
+            "#SIZE",
+            "#ESTIMATED TIME",
+            "BLOCKERS");
     for (SwapPlan plan : plans) {
       table.row(
           plan.table(),
+          AccountOption.unlessDefault(plan.account()),
           plan.source(),
           plan.target(),
           Formats.count(plan.items()),
@@ -37,6 +46,7 @@ final class SwapFormatter {
     TextTable table =
         new TextTable(
             "TABLE",
+            "ACCOUNT",
             "SERVED BY",
             "STATE",
             "PROGRESS",
@@ -49,6 +59,7 @@ final class SwapFormatter {
           swap.pauses() == 0 ? "" : Formats.duration(Duration.ofMillis(swap.pauseMillis()));
       table.row(
           swap.table(),
+          AccountOption.unlessDefault(swap.account()),
           swap.servingInstance(),
           state(swap),
           phase(swap),
@@ -107,7 +118,7 @@ final class SwapFormatter {
   }
 
   private static String nextSteps(List<SwapSummary> swaps) {
-    String table = swaps.size() == 1 ? swaps.get(0).table() : "TABLE";
+    String table = tableArguments(swaps);
     StringJoiner lines = new StringJoiner("\n", "\n\n", "").setEmptyValue("");
     if (!swaps.stream().allMatch(SwapSummary::isSettled)) {
       lines.add("Run swap:status " + table + " --wait to follow the progress.");
@@ -117,5 +128,14 @@ final class SwapFormatter {
       lines.add("or swap:back " + table + " to catch it up and move the table back.");
     }
     return lines.toString();
+  }
+
+  /** Names the table for a suggested command, which would otherwise act on the default account. */
+  private static String tableArguments(List<SwapSummary> swaps) {
+    String table = swaps.size() == 1 ? swaps.get(0).table() : "TABLE";
+    List<String> accounts = swaps.stream().map(SwapSummary::account).distinct().toList();
+    String account =
+        accounts.size() == 1 ? AccountOption.unlessDefault(accounts.get(0)) : "ACCOUNT";
+    return account.isEmpty() ? table : table + " --account " + account;
   }
 }

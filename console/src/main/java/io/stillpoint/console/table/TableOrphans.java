@@ -1,14 +1,18 @@
 package io.stillpoint.console.table;
 
+import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.Tables;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -26,7 +30,20 @@ public final class TableOrphans extends ReadOnlyCommand {
 
   @Override
   protected String execute(Shell shell) {
-    return output.render(shell.service(Tables.class).orphans(), TableOrphans::format);
+    List<OrphanSummary> rows = new ArrayList<>(shell.service(Tables.class).orphans());
+    // The engine does not search a rejected instance, and does not know one whose bundle is down.
+    for (BackendSummary instance : Instances.list(shell)) {
+      if (!instance.status().equals("SERVING")
+          && rows.stream().noneMatch(row -> row.instance().equals(instance.instance()))) {
+        rows.add(
+            new OrphanSummary(
+                instance.instance(),
+                "",
+                OptionalLong.empty(),
+                "Not searched. " + instance.reason()));
+      }
+    }
+    return output.render(rows, TableOrphans::format);
   }
 
   private static String format(List<OrphanSummary> orphans) {

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param bytes the approximate table size; empty if measuring the table timed out
  */
 public record SwapPlan(
+    String account,
     String table,
     String source,
     String target,

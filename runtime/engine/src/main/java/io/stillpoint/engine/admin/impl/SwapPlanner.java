@@ -79,6 +79,7 @@ final class SwapPlanner {
             .data(Objects.requireNonNull(sources.get(member)))
             .measure(Spaces.ITEMS, defaultDeadline());
     return new SwapPlan(
+        record.account(),
         member.name(),
         member.source(),
         member.target(),
