@@ -48,13 +48,14 @@ function swapRow(swap, swaps) {
   const route = [chip(swap.servingInstance), ' → ', chip(swap.otherInstance)];
   if (['CUT_OVER', 'FINISHING'].includes(swap.state)) route.reverse();
   const members = swaps.filter((other) => other.id === swap.id);
+  const actions = members.some((member) => member.needsRecovery) ? [] : ACTIONS_BY_STATE[swap.state];
   return el('.task', { key: swap.id + swap.table },
     el('div',
       nameOf(swap),
       el('.caption', route, members.length > 1 && ` with ${format.plural(members.length - 1, 'other')}`)),
-    badge(swap.state),
+    badge(swap.needsRecovery ? 'NEEDS_RECOVERY' : swap.state),
     el('div', swapProgress(swap), problem(swap.problem)),
-    el('.actions', ACTIONS_BY_STATE[swap.state]?.map((action) => swapButton(action, members))));
+    el('.actions', actions?.map((action) => swapButton(action, members))));
 }
 
 function jobRow(job) {

@@ -1,6 +1,7 @@
 package io.stillpoint.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.CommandException;
@@ -32,6 +33,10 @@ class SwapCommandsTest {
   private final List<String> requests = new ArrayList<>();
 
   private static SwapSummary swap(String state, String phase, Progress progress) {
+    return swap(state, phase, progress, false);
+  }
+
+  private static SwapSummary swap(String state, String phase, Progress progress, boolean lost) {
     return new SwapSummary(
         "id",
         Caller.DEFAULT_ACCOUNT,
@@ -50,6 +55,7 @@ class SwapCommandsTest {
         12,
         Instant.EPOCH,
         Instant.EPOCH,
+        lost,
         "");
   }
 
@@ -84,6 +90,15 @@ class SwapCommandsTest {
     shell.assertPrints("swap:status Music --wait", "WRITE PAUSE CHANGED SINCE CUTOVER");
     shell.assertPrints("swap:status Music --wait", "12 ms 42");
     shell.assertUsageError("swap:status --wait");
+  }
+
+  @Test
+  void suggestsOnlyRecoveryForLostTable() {
+    String status =
+        shell(Map.of("list", List.of(swap("CUT_OVER", "", Progress.NONE, true))))
+            .run("swap:status");
+    assertTrue(status.contains("backend:recover"), status);
+    assertFalse(status.contains("swap:finish") || status.contains("swap:back"), status);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -123,7 +124,16 @@ final class SwapFormatter {
     if (!swaps.stream().allMatch(SwapSummary::isSettled)) {
       lines.add("Run swap:status " + table + " --wait to follow the progress.");
     }
-    if (swaps.stream().anyMatch(swap -> swap.state().equals("CUT_OVER"))) {
+    Set<String> blocked =
+        swaps.stream()
+            .filter(SwapSummary::needsRecovery)
+            .map(SwapSummary::id)
+            .collect(Collectors.toSet());
+    if (!blocked.isEmpty()) {
+      lines.add("Run backend:recover --dry-run to see how a lost table can be recovered.");
+    }
+    if (swaps.stream()
+        .anyMatch(swap -> swap.state().equals("CUT_OVER") && !blocked.contains(swap.id()))) {
       lines.add("The old copy is kept as of cutover. Run swap:finish " + table + " to delete it,");
       lines.add("or swap:back " + table + " to catch it up and move the table back.");
     }

@@ -21,6 +21,8 @@ import java.util.OptionalLong;
  *     unless the state is {@code CUT_OVER} and the keys could be counted
  * @param pauses the number of write pauses
  * @param pauseMillis the duration of the latest write pause
+ * @param needsRecovery whether the table was lost after its cutover, so that the swap can be
+ *     neither finished nor reversed before {@code backend:recover}
  * @param problem the reason why the swap is waiting or was aborted, or empty
  */
 public record SwapSummary(
@@ -41,6 +43,7 @@ public record SwapSummary(
     long pauseMillis,
     Instant startedAt,
     Instant updatedAt,
+    boolean needsRecovery,
     String problem) {
   /** Returns whether the swap has ended or is waiting for an operator's decision. */
   public boolean isSettled() {

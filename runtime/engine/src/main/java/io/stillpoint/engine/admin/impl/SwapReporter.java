@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
@@ -16,19 +17,27 @@ import io.stillpoint.engine.table.swap.SwapContext;
 import io.stillpoint.engine.table.swap.SwapJobs;
 import io.stillpoint.engine.table.swap.SwapProgress;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Summarizes swap records for the operator. Serves one command, and is not thread-safe. */
 final class SwapReporter {
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(2);
 
   private final SwapContext context;
   private final JobMonitor monitor;
 
   /** Limits the total time that the command spends counting changed keys. */
   private final Deadline countDeadline = Deadline.after(COUNT_TIMEOUT);
+
+  /** The instances that have failed to locate a table, and are not waited for again. */
+  private final Set<String> unavailable = new HashSet<>();
 
   SwapReporter(SwapContext context, JobMonitor monitor) {
     this.context = context;
@@ -44,11 +53,10 @@ final class SwapReporter {
   SwapSummary summarize(SwapRecord record, Member member) {
     SwapProgress progress = SwapProgress.of(member);
     boolean working = !record.state().isSettled();
-    String serving =
-        context
-            .registration(record, member)
-            .map(TableRegistration::instance)
-            .orElse(member.source());
+    Optional<TableRegistration> registration = context.registration(record, member);
+    String serving = registration.map(TableRegistration::instance).orElse(member.source());
+    Optional<String> loss =
+        record.state() == State.CUT_OVER ? registration.flatMap(this::findLoss) : Optional.empty();
     boolean moving = record.state() == State.MOVING || record.state() == State.ABORTING;
     return new SwapSummary(
         record.id(),
@@ -70,7 +78,23 @@ final class SwapReporter {
         progress.pauseMillis,
         record.startedAt(),
         record.changedAt(),
-        (problem(record) + " " + (working ? overrun(member, progress) : "")).strip());
+        loss.isPresent(),
+        loss.orElseGet(
+            () -> (problem(record) + " " + (working ? overrun(member, progress) : "")).strip()));
+  }
+
+  /** Returns why a table needs recovery, or empty if it does not or its instance cannot tell. */
+  private Optional<String> findLoss(TableRegistration table) {
+    try {
+      if (!unavailable.contains(table.instance())) {
+        context.locator().locate(table, Deadline.after(LOCATE_TIMEOUT));
+      }
+    } catch (NeedsRecoveryException e) {
+      return Optional.of(Throwables.message(e));
+    } catch (StorageException | ServiceException e) {
+      unavailable.add(table.instance());
+    }
+    return Optional.empty();
   }
 
   private static String overrun(Member member, SwapProgress progress) {

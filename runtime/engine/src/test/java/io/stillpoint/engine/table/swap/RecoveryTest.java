@@ -95,6 +95,8 @@ class RecoveryTest {
         "nothing is lost", () -> server.recovery.use(ACCOUNT, TABLE, "left", true, false));
     server.put(TABLE, 0, "after");
     server.loseTable("right", TABLE);
+    assertTrue(server.status(TABLE).problem().contains("needs recovery"));
+    assertTrue(server.status(TABLE).needsRecovery());
     assertRejected("needs recovery", () -> server.swaps.back(ACCOUNT, List.of(TABLE)));
     assertRejected("needs recovery", () -> server.swaps.finish(ACCOUNT, List.of(TABLE)));
     assertRejected(
