@@ -1,7 +1,7 @@
 // The servers of the cluster, as each last reported itself.
 
 import * as format from './format.js';
-import { badge, caption, card, el, facts, problem, withData } from './ui.js';
+import { badge, caption, card, el, facts, notice, problem, withData } from './ui.js';
 
 const serverRow = (server) => el('.task.wide', { key: server.id },
   el('div', el('strong', server.host), server.self && el('span.tag', 'this server'), caption(server.id)),
@@ -27,6 +27,7 @@ function bundles(servers) {
     facts(names.map((name) => [[name, differs(name) && el('span.tag.differs', 'differs')], versions(name)])));
 }
 
-export const ServersPage = () => withData('servers', (servers) => el('.stack',
-  card(format.plural(servers.length, 'server'), 'Each reports every 10 seconds', servers.map(serverRow)),
+export const ServersPage = () => withData('servers', ({ servers, problem: incomplete }) => el('.stack',
+  card(incomplete ? 'This server' : format.plural(servers.length, 'server'), 'Each reports every 10 seconds',
+    incomplete && notice('bad', incomplete), servers.map(serverRow)),
   bundles(servers)));

@@ -1,5 +1,6 @@
 package io.stillpoint.console.server;
 
+import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
@@ -24,7 +25,12 @@ public final class ServerList extends ReadOnlyCommand {
 
   @Override
   protected String execute(Shell shell) {
-    return output.render(shell.service(Servers.class).list(), ServerList::format);
+    KnownServers known = KnownServers.read(shell.service(Servers.class));
+    String list = output.render(known.servers(), ServerList::format);
+    if (!known.problem().isEmpty()) {
+      throw CommandException.failedWithOutput(list, known.problem());
+    }
+    return list;
   }
 
   private static String format(List<Servers.Summary> servers) {

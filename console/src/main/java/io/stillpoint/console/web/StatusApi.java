@@ -8,6 +8,7 @@ import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.console.probe.Probe;
+import io.stillpoint.console.server.KnownServers;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.BackupSummary;
@@ -179,7 +180,7 @@ final class StatusApi {
       case "swaps" -> shell.service(Swaps.class).list();
       case "jobs" -> shell.service(Jobs.class).list();
       case "poller" -> shell.service(Poller.class).status();
-      case "servers" -> shell.service(Servers.class).list();
+      case "servers" -> KnownServers.read(shell.service(Servers.class));
       case "migrations" -> shell.service(Migrations.class).list();
       case "archives" -> shell.service(DisasterRecovery.class).archivedTables();
       case "plugins" -> plugins.status();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,5 +113,20 @@ class CompleteListsIT {
   @Tag("DROP-11")
   void namesAnInstanceThatWasNotSearchedForOrphans() {
     assertContains(run("table:orphans").replaceAll(" +", " "), "far unknown Not searched.");
+  }
+
+  @Test
+  void showsThisServerWhileTheOthersCannotBeListed() {
+    run("backend:stop sqlite --yes");
+    try {
+      JsonNode page = AdminClient.parse(admin.get("/api/servers").body());
+      assertTrue(page.path("servers").path(0).path("self").asBoolean(), page::toString);
+      assertContains(page.path("problem").asText(), "other servers cannot be listed");
+      assertFails("server:list", "other servers cannot be listed");
+    } finally {
+      run("backend:start sqlite");
+      server.awaitServing("local");
+      server.awaitServing("old");
+    }
   }
 }

@@ -52,13 +52,13 @@ public interface Servers {
     Health health();
   }
 
-  /**
-   * Lists this server, and then the others by ID. A server leaves the list when it shuts down, or
-   * after a day without contact.
-   */
-  List<Summary> list();
+  /** Describes this server and runs its health checks. Works without the metadata store. */
+  Summary self();
 
-  /** Lists only the other servers. Unlike {@link #list}, this runs no health check. */
+  /**
+   * Lists the other servers by ID. A server leaves the list when it shuts down, or after a day
+   * without contact.
+   */
   List<Summary> others();
 
   /**

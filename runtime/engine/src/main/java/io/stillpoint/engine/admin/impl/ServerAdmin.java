@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -93,8 +92,8 @@ public final class ServerAdmin implements Servers {
   }
 
   @Override
-  public List<Summary> list() {
-    return Stream.concat(Stream.of(describeSelf(checkHealth())), others().stream()).toList();
+  public Summary self() {
+    return describeSelf(checkHealth());
   }
 
   @Override

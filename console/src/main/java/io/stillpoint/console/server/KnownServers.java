@@ -1,0 +1,25 @@
+package io.stillpoint.console.server;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Servers;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The servers that this one can describe, which is only itself while the metadata store is down.
+ *
+ * @param servers this server, and then the others by ID
+ * @param problem why other servers may be missing; empty if the list is complete
+ */
+public record KnownServers(List<Servers.Summary> servers, String problem) {
+  /** Reads the list. Blocks for some seconds if the metadata store does not answer. */
+  public static KnownServers read(Servers cluster) {
+    List<Servers.Summary> servers = new ArrayList<>(List.of(cluster.self()));
+    try {
+      servers.addAll(cluster.others());
+      return new KnownServers(servers, "");
+    } catch (AdminException e) {
+      return new KnownServers(servers, "The other servers cannot be listed. " + e.getMessage());
+    }
+  }
+}
