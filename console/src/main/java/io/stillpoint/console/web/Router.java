@@ -67,10 +67,16 @@ final class Router implements AdminServer.Handler {
       }
     } catch (HttpException e) {
       if (e.status() == 401 || e.status() == 403) {
-        auditDenial(exchange, e);
+        String error = e.status() == 401 ? "Unauthorized" : "Forbidden";
+        auditRefusal(exchange, Result.DENIED, error, e.getMessage());
+      } else {
+        auditInvalidAction(exchange, e.getMessage());
       }
       exchange.sendError(e.status(), e.getMessage());
     } catch (AdminException | CommandException e) {
+      if (e instanceof CommandException command && command.status() == CommandException.USAGE) {
+        auditInvalidAction(exchange, e.getMessage().lines().findFirst().orElse(""));
+      }
       exchange.sendError(exchange.method().equals("POST") ? 409 : 503, e.getMessage());
     } catch (RuntimeException | LinkageError e) {
       LOG.error("The admin request for {} failed", exchange.path(), e);
@@ -78,15 +84,22 @@ final class Router implements AdminServer.Handler {
     }
   }
 
-  private void auditDenial(WebExchange exchange, HttpException denial) {
+  /** Audits an operator's action that was refused before its command could record it. */
+  private void auditInvalidAction(WebExchange exchange, String reason) {
+    if (exchange.method().equals("POST") && isAuthenticated(exchange)) {
+      auditRefusal(exchange, Result.FAILED, "InvalidRequest", reason);
+    }
+  }
+
+  private void auditRefusal(WebExchange exchange, Result result, String error, String detail) {
     String path = exchange.path();
     new AuditEvent(
             operator(access.user(exchange).orElse(""), exchange),
             exchange.method(),
             path.substring(0, Math.min(path.length(), MAX_AUDITED_PATH)),
-            Result.DENIED)
-        .with("error", denial.status() == 401 ? "Unauthorized" : "Forbidden")
-        .with("detail", denial.getMessage())
+            result)
+        .with("error", error)
+        .with("detail", detail)
         .record();
   }
 

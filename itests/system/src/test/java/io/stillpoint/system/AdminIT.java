@@ -295,6 +295,27 @@ class AdminIT {
     assertContains(LOG, "swap:abort, resource=Moved --account 000000000000, result=failed");
   }
 
+  @Test
+  @Tag("OPS-10")
+  void auditsActionsThatAreRefusedAsInvalid() {
+    String session = bearer(signIn(admin.newToken()));
+    Map.of(
+            "/api/swaps/start", SWAP.replace("Moved", "mal formed"),
+            "/api/plugins/uninstall", "{\"name\":\"mal formed\"}",
+            "/api/recovery/table:verify", "{\"operands\":[\"mal formed\"]}",
+            "/api/recovery/job:cancel", "{\"operands\":[]}")
+        .forEach(
+            (path, body) -> {
+              int before = LOG.length();
+              admin.post(path, body, AUTHORIZATION, session);
+              assertContains(
+                  LOG.substring(before),
+                  "user=the server, address=127.0.0.1, action=POST, resource=%s, result=failed"
+                      .formatted(path));
+            });
+    assertEquals(-1, LOG.indexOf("mal formed"));
+  }
+
   private static HttpResponse<String> select(String statement, String... headers) {
     return admin.post(
         "/api/items",
