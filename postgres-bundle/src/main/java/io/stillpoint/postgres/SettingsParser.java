@@ -5,11 +5,15 @@ import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Parses an instance's configuration file. The defaults must match {@link PostgresConfiguration}.
  */
 final class SettingsParser {
+  private static final List<String> CATALOG_KEYS =
+      List.of("catalogHost", "catalogPort", "catalogUser", "catalogPassword", "catalogConnections");
+
   private SettingsParser() {}
 
   /**
@@ -53,6 +57,7 @@ final class SettingsParser {
     String user = values.text("catalogUser", data.user());
     String password = values.text("catalogPassword", "");
     if (database.isEmpty()) {
+      rejectCatalogKeys(values);
       return null;
     }
     return new Address(
@@ -64,5 +69,18 @@ final class SettingsParser {
         data.schema(),
         data.sslMode(),
         data.sslRootCertificate());
+  }
+
+  /** Ignoring these keys would put the catalog into a database that the operator did not intend. */
+  private static void rejectCatalogKeys(InstanceConfiguration values) {
+    for (String key : CATALOG_KEYS) {
+      if (!values.text(key, "").isEmpty()) {
+        throw new IllegalArgumentException(
+            key
+                + " needs catalogDatabase: set that too, or remove "
+                + key
+                + " to keep the catalog with the data");
+      }
+    }
   }
 }

@@ -55,6 +55,15 @@ class SettingsParserTest {
     assertEquals(10, settings.catalogConnections());
   }
 
+  @Test
+  void limitsCatalogConnections() {
+    Map<String, String> values = new HashMap<>(MINIMAL);
+    values.putAll(Map.of("catalogDatabase", "catalog", "catalogConnections", "1"));
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> settings(values)).getMessage();
+    assertTrue(message.startsWith("catalogConnections=1"), message);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "instance, a b",
@@ -67,7 +76,11 @@ class SettingsParserTest {
     "schema, a;b",
     "sslMode, maybe",
     "connections, 1",
-    "catalogConnections, 1",
+    "catalogHost, elsewhere",
+    "catalogPort, 5433",
+    "catalogUser, other",
+    "catalogPassword, env:OTHER",
+    "catalogConnections, 20",
     "catalogDatabase, tables",
     "controlPlaneDelay, -1",
     "concurrency, 0"
