@@ -72,7 +72,17 @@ public final class Connection implements SqlSession, AutoCloseable {
     config.setCacheSize(-WRITER_CACHE_KIB);
     // Otherwise a savepoint's journal spills to a temporary file. Crash recovery never reads it.
     config.setTempStore(SQLiteConfig.TempStore.MEMORY);
-    return open(database, config);
+    Connection writer = open(database, config);
+    try {
+      // On macOS, fsync leaves the data in the drive's cache. Other systems ignore these settings.
+      // See https://www.sqlite.org/pragma.html#pragma_fullfsync.
+      writer.executeOnce("PRAGMA fullfsync=ON");
+      writer.executeOnce("PRAGMA checkpoint_fullfsync=ON");
+      return writer;
+    } catch (SQLException e) {
+      writer.close();
+      throw e;
+    }
   }
 
   /**

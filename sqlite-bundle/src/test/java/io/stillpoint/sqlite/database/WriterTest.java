@@ -187,6 +187,8 @@ class WriterTest {
   @Tag("DDB-12")
   void acknowledgesOnlyAfterSyncedCommit() throws Exception {
     assertEquals(2, connection.queryLong("PRAGMA synchronous"), "2 is FULL: a sync at each commit");
+    assertEquals(1, connection.queryLong("PRAGMA fullfsync"), "macOS needs F_FULLFSYNC");
+    assertEquals(1, connection.queryLong("PRAGMA checkpoint_fullfsync"));
     CountDownLatch committed = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     atCommit =
