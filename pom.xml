@@ -28,8 +28,7 @@
     <module>runtime/plugins</module>
     <module>runtime/engine</module>
     <module>runtime/http</module>
-    <module>runtime/s3</module>
-    <module>runtime/dynamodb-client</module>
+    <module>runtime/aws</module>
     <module>console</module>
     <!-- Assembles the distribution, so it follows all bundles. -->
     <module>runtime/launcher</module>
@@ -179,12 +178,7 @@
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
-        <artifactId>stillpoint-s3</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.stillpoint</groupId>
-        <artifactId>stillpoint-dynamodb-client</artifactId>
+        <artifactId>stillpoint-aws</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -166,7 +166,7 @@
     <!-- The fixture that starts an S3-compatible server. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-s3</artifactId>
+      <artifactId>stillpoint-aws</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -72,11 +72,7 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-s3</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-dynamodb-client</artifactId>
+      <artifactId>stillpoint-aws</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>

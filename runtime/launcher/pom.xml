@@ -276,18 +276,7 @@
 
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-s3</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-dynamodb-client</artifactId>
+      <artifactId>stillpoint-aws</artifactId>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -430,12 +419,7 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
-                  <artifactId>stillpoint-s3</artifactId>
-                  <outputDirectory>${distribution}/lib/optional</outputDirectory>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.stillpoint</groupId>
-                  <artifactId>stillpoint-dynamodb-client</artifactId>
+                  <artifactId>stillpoint-aws</artifactId>
                   <outputDirectory>${distribution}/lib/optional</outputDirectory>
                 </artifactItem>
                 <artifactItem>

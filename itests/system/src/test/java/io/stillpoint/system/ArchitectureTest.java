@@ -114,8 +114,7 @@ class ArchitectureTest {
     "plugins, api support engine.admin",
     "http, api support engine.request",
     "console, api support engine.admin plugins",
-    "s3, api support engine.backup.store",
-    "client, api support engine.migration.client",
+    "aws, api support engine.backup.store engine.migration.client",
     "junit, junit",
     "launcher, support plugins"
   })

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
-/** Runs the migration commands and the client bundle, with the server as its own source. */
+/** Runs the migration commands and the AWS bundle, with the server as its own source. */
 @Tag("BKP-10")
 @ExtendWith(SharedServer.class)
 class MigrationIT {

@@ -94,7 +94,7 @@ public abstract class CrossBackendTests {
       table = next + "-from-" + source;
     }
     assertFalse(
-        Arrays.toString(server.context().getBundles()).contains("io.stillpoint.s3"),
-        "the AWS SDK is loaded only for S3");
+        Arrays.toString(server.context().getBundles()).contains("io.stillpoint.aws"),
+        "the AWS SDK is loaded only on first use");
   }
 }

@@ -14,14 +14,22 @@ import org.osgi.framework.BundleException;
  * @param <S> the type of the bundle's service
  */
 public record OptionalBundle<S>(BundleContext context, String jarName, Class<S> type) {
+  /** The jar with the S3 store and the DynamoDB client. */
+  public static final String AWS = "stillpoint-aws.jar";
+
+  /** Shared, because the users of two services may need the same bundle at once. */
+  private static final Object START_LOCK = new Object();
+
   /** Returns the service, or throws if the bundle cannot start or has not registered it yet. */
-  public synchronized S service() throws IOException {
+  public S service() throws IOException {
     Path jar =
         Path.of(String.valueOf(context.getProperty("stillpoint.bundles")))
             .resolveSibling("lib/optional/" + jarName);
     try {
-      if (context.getServiceReference(type) == null) {
-        context.installBundle(jar.toUri().toString()).start(Bundle.START_TRANSIENT);
+      synchronized (START_LOCK) {
+        if (context.getServiceReference(type) == null) {
+          context.installBundle(jar.toUri().toString()).start(Bundle.START_TRANSIENT);
+        }
       }
     } catch (BundleException e) {
       throw new IOException("Cannot load " + jar + ": " + e.getMessage(), e);

@@ -83,8 +83,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
   }
 
   private static DynamoDbTransport onFirstUse(BundleContext bundle) {
-    var client =
-        new OptionalBundle<>(bundle, "stillpoint-dynamodb-client.jar", DynamoDbTransport.class);
+    var client = new OptionalBundle<>(bundle, OptionalBundle.AWS, DynamoDbTransport.class);
     return (address, target, body, max) -> client.service().send(address, target, body, max);
   }
 

@@ -60,7 +60,7 @@ public final class BackupStores {
   }
 
   private static S3Connector onFirstUse(BundleContext context) {
-    var bundle = new OptionalBundle<>(context, "stillpoint-s3.jar", S3Connector.class);
+    var bundle = new OptionalBundle<>(context, OptionalBundle.AWS, S3Connector.class);
     return address -> {
       try {
         return bundle.service().connect(address);

@@ -3,7 +3,7 @@ package io.stillpoint.engine.backup.store;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
-/** Creates stores on S3-compatible servers. The S3 bundle registers this service. Thread-safe. */
+/** Creates stores on S3-compatible servers. The AWS bundle registers this service. Thread-safe. */
 public interface S3Connector {
   /**
    * Locates a store.

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Signs in to a stub of STS and an empty bucket, since S3Proxy has no temporary credentials. */
 @Tag("BKP-2")
 @Tag("slow")
-class WebIdentityIT {
+class AwsCredentialsIT {
   private static final String CREDENTIALS =
       """
       <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
@@ -35,16 +37,52 @@ class WebIdentityIT {
 
   private final Set<String> sessions = ConcurrentHashMap.newKeySet();
 
-  @Test
-  void exchangesTheCurrentTokenForCredentials(@TempDir Path data) throws Exception {
-    HttpServer stub =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  @TempDir Path data;
+  private HttpServer stub;
+  private String url;
+
+  @BeforeEach
+  void startStub() throws IOException {
+    stub = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     stub.createContext("/", this::respond);
     stub.start();
-    String url = "http://127.0.0.1:" + stub.getAddress().getPort();
+    url = "http://127.0.0.1:" + stub.getAddress().getPort();
     Files.write(
         Files.createDirectory(data.resolve("etc")).resolve("io.stillpoint.backup.cfg"),
         List.of("store=s3://backups", "store.endpoint=" + url));
+  }
+
+  @AfterEach
+  void stopStub() {
+    stub.stop(0);
+  }
+
+  @Test
+  void readsAProfileThatIsCreatedAndRenewedLater() throws Exception {
+    Path credentials = data.resolve("credentials");
+    String profile = "[default]\naws_access_key_id=A\naws_secret_access_key=B\naws_session_token=";
+    Map<String, String> environment =
+        Map.of(
+            "AWS_SHARED_CREDENTIALS_FILE",
+            credentials.toString(),
+            "AWS_CONFIG_FILE",
+            "/absent",
+            "AWS_EC2_METADATA_DISABLED",
+            "true");
+    try (ServerProcess server =
+        ServerProcess.start(data, List.of("env", "-u", "AWS_ACCESS_KEY_ID"), environment)) {
+      String failure = server.shell("backup:sync");
+      assertTrue(failure.startsWith("1\n"), failure);
+      Files.writeString(credentials, profile + "expiring");
+      server.command("backup:sync");
+      Files.writeString(credentials, profile + "renewed");
+      server.command("backup:sync");
+      assertEquals(Set.of("expiring", "renewed"), sessions);
+    }
+  }
+
+  @Test
+  void exchangesTheCurrentTokenForCredentials() throws Exception {
     Path token = data.resolve("token");
     Map<String, String> environment =
         Map.of(
@@ -63,8 +101,6 @@ class WebIdentityIT {
       Files.writeString(token, "pod");
       server.command("backup:list");
       assertEquals(Set.of("session-of-pod"), sessions);
-    } finally {
-      stub.stop(0);
     }
   }
 

@@ -8,9 +8,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>stillpoint-s3</artifactId>
-  <name>Stillpoint S3 store</name>
-  <description>Backups, imports and exports on S3-compatible servers</description>
+  <artifactId>stillpoint-aws</artifactId>
+  <name>Stillpoint AWS clients</name>
+  <description>The S3 backup store, and the client that reads the source of a migration</description>
 
   <properties>
     <unit.test.forks>1</unit.test.forks>

@@ -1,5 +1,5 @@
-/** The DynamoDB client of migrations. */
-module io.stillpoint.client {
+/** The S3 backup store and the DynamoDB client of migrations. */
+module io.stillpoint.aws {
   requires io.stillpoint.engine;
   requires io.stillpoint.support;
   requires software.amazon.awssdk.auth;
@@ -13,6 +13,7 @@ module io.stillpoint.client {
   requires software.amazon.awssdk.identity.spi;
   requires software.amazon.awssdk.profiles;
   requires software.amazon.awssdk.regions;
+  requires software.amazon.awssdk.services.s3;
   requires software.amazon.awssdk.services.sts;
   requires software.amazon.awssdk.utils;
   requires static org.osgi.service.component.annotations;

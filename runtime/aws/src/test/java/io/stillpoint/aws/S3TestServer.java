@@ -1,4 +1,4 @@
-package io.stillpoint.s3;
+package io.stillpoint.aws;
 
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +17,7 @@ public final class S3TestServer implements AutoCloseable {
   public static final String ACCESS_KEY = "tester";
 
   /** Relative to the folder of the module under test. */
-  private static final String JAR = "../../runtime/s3/target/s3proxy.jar";
+  private static final String JAR = "../../runtime/aws/target/s3proxy.jar";
 
   private final Path secret;
   private final Process process;

@@ -1,4 +1,4 @@
-package io.stillpoint.s3;
+package io.stillpoint.aws;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backup.store.BackupException;
@@ -101,11 +101,18 @@ record S3Store(S3Client client, String bucket, String root) implements BackupSto
     try {
       return call.apply(root + BackupStore.requireInside(key));
     } catch (SdkException | UncheckedIOException e) {
-      boolean rejected =
-          e instanceof S3Exception s3 && s3.statusCode() < 500 && !s3.isThrottlingException();
+      boolean rejected = e instanceof S3Exception s3 && !isRetryable(s3);
       throw new BackupException(
           "Cannot " + action + " " + this + key + ": " + e.getMessage(), !rejected, e);
     }
+  }
+
+  /** Expired credentials may have been renewed by the next attempt, which reads them again. */
+  private static boolean isRetryable(S3Exception error) {
+    return error.statusCode() >= 500
+        || error.isThrottlingException()
+        || (error.awsErrorDetails() != null
+            && "ExpiredToken".equals(error.awsErrorDetails().errorCode()));
   }
 
   @Override

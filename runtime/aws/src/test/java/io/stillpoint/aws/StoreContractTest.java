@@ -1,4 +1,4 @@
-package io.stillpoint.s3;
+package io.stillpoint.aws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,30 +1,23 @@
-package io.stillpoint.s3;
+package io.stillpoint.aws;
 
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.backup.store.S3Connector;
-import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
-import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
-import software.amazon.awssdk.services.sts.StsClient;
-import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
-import software.amazon.awssdk.services.sts.endpoints.StsEndpointProvider;
 
 /** Keeps one AWS SDK client per address. */
 @Component(service = S3Connector.class)
@@ -35,6 +28,12 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
   /** Limits a call with all its retries. Shorter than the lease of a backup job. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(40);
 
+  private final SdkHttpClient http =
+      UrlConnectionHttpClient.builder()
+          .connectionTimeout(CONNECT_TIMEOUT)
+          .socketTimeout(READ_TIMEOUT)
+          .build();
+  private final CredentialChain chain = new CredentialChain(http, "accessKey and secretKey");
   private final Map<Address, S3Client> clients = new ConcurrentHashMap<>();
 
   @Override
@@ -45,11 +44,12 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
         address.prefix());
   }
 
-  static S3ClientBuilder clientBuilder(Address address) {
+  S3ClientBuilder clientBuilder(Address address) {
     S3ClientBuilder builder =
         S3Client.builder()
             .region(Region.of(address.region()))
-            .httpClientBuilder(httpClient())
+            .httpClient(http)
+            .credentialsProvider(() -> credentials(address))
             .overrideConfiguration(settings -> settings.apiCallTimeout(CALL_TIMEOUT))
             // Many compatible servers lack trailing checksums. Uploads carry Content-MD5 instead.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -64,47 +64,17 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
               S3EndpointProvider.defaultProvider()
                   .resolveEndpoint(parameters.toBuilder().endpoint(null).build()));
     }
-    if (!address.accessKey().isEmpty()) {
-      builder.credentialsProvider(() -> credentials(address));
-    } else if (SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent()
-        && SdkSystemSetting.AWS_ACCESS_KEY_ID.getStringValue().isEmpty()) {
-      builder.credentialsProvider(webIdentity(address));
-    }
     return builder;
   }
 
-  private static UrlConnectionHttpClient.Builder httpClient() {
-    return UrlConnectionHttpClient.builder()
-        .connectionTimeout(CONNECT_TIMEOUT)
-        .socketTimeout(READ_TIMEOUT);
-  }
-
-  /**
-   * Replaces the SDK's own provider, whose STS client cannot find an HTTP client inside a bundle,
-   * and would send the token to AWS_ENDPOINT_URL. The client holds no threads or connections.
-   */
-  private static AwsCredentialsProvider webIdentity(Address address) {
-    String endpoint = System.getenv("AWS_ENDPOINT_URL_STS");
-    StsClient sts =
-        StsClient.builder()
-            .region(Region.of(address.region()))
-            .httpClientBuilder(httpClient())
-            .credentialsProvider(AnonymousCredentialsProvider.create())
-            .endpointProvider(
-                parameters ->
-                    StsEndpointProvider.defaultProvider()
-                        .resolveEndpoint(parameters.toBuilder().endpoint(endpoint).build()))
-            .build();
-    return StsWebIdentityTokenFileCredentialsProvider.builder().stsClient(sts).build();
-  }
-
-  private static AwsCredentials credentials(Address address) {
+  private AwsCredentials credentials(Address address) {
     try {
-      return AwsBasicCredentials.create(
-          address.accessKey(), SecretReference.parse("secretKey", address.secretKey()).resolve());
+      return chain.resolve(address.accessKey(), address.secretKey(), address.region());
     } catch (IOException e) {
+      // The environment's credentials may come from a service that is briefly unavailable.
+      boolean retryable = address.accessKey().isEmpty();
       throw new BackupException(
-          "Cannot sign in to bucket " + address.bucket() + ": " + e.getMessage(), false, e);
+          "Cannot sign in to bucket " + address.bucket() + ": " + e.getMessage(), retryable, e);
     }
   }
 
@@ -112,5 +82,6 @@ public final class SdkConnector implements S3Connector, AutoCloseable {
   @Override
   public void close() {
     clients.values().forEach(S3Client::close);
+    http.close();
   }
 }
