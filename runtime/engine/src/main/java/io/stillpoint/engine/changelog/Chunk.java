@@ -4,13 +4,15 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.format.entry.ChangeRecord;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Consecutive log records that are stored as one immutable entry. Chunks are numbered without gaps.
  *
- * <p>The value is a format byte, the time of the last record, and each record preceded by its time.
+ * <p>The value is a format byte, the time of the last record, the nonces of this chunk and of its
+ * predecessor, and each record preceded by its time.
  */
 public record Chunk(long number, Bytes value) {
   /** The number of log positions reserved for each chunk. */
@@ -22,16 +24,31 @@ public record Chunk(long number, Bytes value) {
   /** A chunk ends with the record that reaches this size. */
   static final int TARGET_BYTES = 128 << 10;
 
-  private static final byte FORMAT = 1;
-  private static final int HEADER_LENGTH = 1 + Long.BYTES;
+  /** The nonce before the first chunk, and that of a chunk in the format without nonces. */
+  public static final int NO_NONCE = 0;
+
+  /** Sequence numbers have eight digits for a nonce. */
+  private static final int NONCE_LIMIT = 100_000_000;
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private static final byte FORMAT_WITHOUT_NONCES = 1;
+  private static final byte FORMAT = 2;
+  private static final int NONCE_OFFSET = 1 + Long.BYTES;
+  private static final int HEADER_LENGTH = NONCE_OFFSET + 2 * Integer.BYTES;
 
   /** Keeps partitions small enough for Cassandra. */
   private static final int CHUNKS_PER_PARTITION = 256;
 
-  static Chunk of(List<LogRecord> records) {
+  static int newNonce() {
+    return RANDOM.nextInt(NO_NONCE + 1, NONCE_LIMIT);
+  }
+
+  static Chunk of(List<LogRecord> records, int previousNonce) {
     LogRecord last = records.get(records.size() - 1);
     int length = records.stream().mapToInt(record -> Long.BYTES + record.change().length()).sum();
     ByteBuffer out = ByteBuffer.allocate(HEADER_LENGTH + length).put(FORMAT).putLong(last.time());
+    out.putInt(last.nonce()).putInt(previousNonce);
     records.forEach(record -> record.change().write(out.putLong(record.time())));
     return new Chunk(numberAt(last.position()), Bytes.wrap(out.array()));
   }
@@ -57,14 +74,43 @@ public record Chunk(long number, Bytes value) {
     return ByteBuffer.wrap(value.array()).getLong(1);
   }
 
+  /**
+   * Returns the random number that tells this chunk from one that had its number before a rollback.
+   */
+  public int nonce() {
+    return hasNonces() ? ByteBuffer.wrap(value.array()).getInt(NONCE_OFFSET) : NO_NONCE;
+  }
+
+  private int previousNonce() {
+    return hasNonces()
+        ? ByteBuffer.wrap(value.array()).getInt(NONCE_OFFSET + Integer.BYTES)
+        : NO_NONCE;
+  }
+
+  private boolean hasNonces() {
+    return value.array()[0] != FORMAT_WITHOUT_NONCES;
+  }
+
+  /** Returns the bookmark for one of this chunk's positions. */
+  public Bookmark bookmarkAt(long position) {
+    return new Bookmark(position, position == firstPosition(number) ? previousNonce() : nonce());
+  }
+
+  /** Returns the bookmark for the first position of the next chunk. */
+  public Bookmark end() {
+    return new Bookmark(firstPosition(number + 1), nonce());
+  }
+
   /** Decodes the records into a new mutable list. */
   public List<LogRecord> records() {
-    ByteBuffer in = ByteBuffer.wrap(value.array()).position(HEADER_LENGTH);
+    ByteBuffer in =
+        ByteBuffer.wrap(value.array()).position(hasNonces() ? HEADER_LENGTH : NONCE_OFFSET);
+    int nonce = nonce();
     List<LogRecord> records = new ArrayList<>();
     while (in.hasRemaining()) {
       records.add(
           new LogRecord(
-              firstPosition(number) + records.size(), in.getLong(), ChangeRecord.read(in)));
+              firstPosition(number) + records.size(), nonce, in.getLong(), ChangeRecord.read(in)));
     }
     return records;
   }

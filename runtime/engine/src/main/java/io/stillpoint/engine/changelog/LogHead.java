@@ -16,6 +16,7 @@ import java.util.Map;
  *
  * @param first the oldest chunk that has not been trimmed
  * @param next the number of the next chunk
+ * @param nonce the {@linkplain Chunk#nonce nonce} of the last chunk, even if that has been trimmed
  * @param time in epoch microseconds; no record in the log is later, and no future record will be
  *     earlier
  * @param mark the low-water mark, in epoch microseconds. Every batch with an earlier timestamp has
@@ -23,19 +24,25 @@ import java.util.Map;
  * @param consumed the number of outbox entries deleted since the mark last moved, which every read
  *     of the outbox may have to step over
  * @param streams the chunks of each stream that the sequencer has seen, by stream ID
+ * @param trimmed the end of each shard's last trimmed record. A consumer that has got this far has
+ *     missed nothing
  * @param expectation holds while the stored head is still this one
  */
 public record LogHead(
     long first,
     long next,
+    int nonce,
     long time,
     long mark,
     long consumed,
     Map<Long, Span> streams,
+    Map<ShardKey, Bookmark> trimmed,
     Expectation expectation) {
   static final EntryKey KEY = new EntryKey(Bytes.utf8("head"), Bytes.EMPTY);
   private static final byte FORMAT_WITHOUT_MARK = 1;
-  private static final byte FORMAT = 2;
+  private static final byte FORMAT_WITHOUT_NONCES = 2;
+  private static final byte FORMAT = 3;
+  private static final int TRIMMED_ENTRY_BYTES = 2 * (Long.BYTES + Integer.BYTES);
 
   /** Stands for the unknown history of a head without a mark, so that it soon gets one. */
   private static final long UNCOUNTED = Integer.MAX_VALUE;
@@ -51,18 +58,39 @@ public record LogHead(
     }
   }
 
+  /** Identifies a shard among the streams of one table. */
+  public record ShardKey(long stream, int shard) {}
+
+  /** Returns the place that follows the last record. */
+  public Bookmark end() {
+    return new Bookmark(Chunk.firstPosition(next), nonce);
+  }
+
   /** Returns the span of a stream in the table's current definition. */
   public Span span(StreamDefinition stream) {
     return streams.getOrDefault(stream.id(), new Span(next, Long.MAX_VALUE));
   }
 
-  LogHead withFirst(long newFirst) {
-    return new LogHead(newFirst, next, time, mark, consumed, streams, expectation);
+  LogHead trimmedTo(long newFirst, Map<ShardKey, Bookmark> newTrimmed) {
+    return new LogHead(
+        newFirst, next, nonce, time, mark, consumed, streams, newTrimmed, expectation);
   }
 
   Bytes encode() {
-    ByteBuffer out = ByteBuffer.allocate(1 + Long.BYTES * (5 + 3 * streams.size()));
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            1
+                + Long.BYTES * (5 + 3 * streams.size())
+                + 2 * Integer.BYTES
+                + TRIMMED_ENTRY_BYTES * trimmed.size());
     out.put(FORMAT).putLong(first).putLong(next).putLong(time).putLong(mark).putLong(consumed);
+    out.putInt(nonce).putInt(trimmed.size());
+    trimmed.forEach(
+        (key, end) ->
+            out.putLong(key.stream())
+                .putInt(key.shard())
+                .putLong(end.position())
+                .putInt(end.nonce()));
     streams.forEach((id, span) -> out.putLong(id).putLong(span.start()).putLong(span.end()));
     return Bytes.wrap(out.array());
   }
@@ -70,23 +98,37 @@ public record LogHead(
   /** Decodes the stored head, which is null for an empty log. */
   static LogHead decode(Entry entry) {
     if (entry == null) {
-      return new LogHead(0, 0, 0, 0, 0, Map.of(), Expectation.absent());
+      return new LogHead(0, 0, Chunk.NO_NONCE, 0, 0, 0, Map.of(), Map.of(), Expectation.absent());
     }
     ByteBuffer in = ByteBuffer.wrap(entry.value().array());
     byte format = in.get();
-    if (format != FORMAT && format != FORMAT_WITHOUT_MARK) {
+    if (format < FORMAT_WITHOUT_MARK || format > FORMAT) {
       throw new InternalException("The change log has the unknown format " + format);
     }
     long first = in.getLong();
     long next = in.getLong();
     long time = in.getLong();
-    long mark = format == FORMAT ? in.getLong() : 0;
-    long consumed = format == FORMAT ? in.getLong() : UNCOUNTED;
+    long mark = format > FORMAT_WITHOUT_MARK ? in.getLong() : 0;
+    long consumed = format > FORMAT_WITHOUT_MARK ? in.getLong() : UNCOUNTED;
+    int nonce = format > FORMAT_WITHOUT_NONCES ? in.getInt() : Chunk.NO_NONCE;
+    int trimmedShards = format > FORMAT_WITHOUT_NONCES ? in.getInt() : 0;
+    Map<ShardKey, Bookmark> trimmed = new HashMap<>();
+    for (int i = 0; i < trimmedShards; i++) {
+      trimmed.put(new ShardKey(in.getLong(), in.getInt()), new Bookmark(in.getLong(), in.getInt()));
+    }
     Map<Long, Span> streams = new HashMap<>();
     while (in.hasRemaining()) {
       streams.put(in.getLong(), new Span(in.getLong(), in.getLong()));
     }
     return new LogHead(
-        first, next, time, mark, consumed, Map.copyOf(streams), Expectation.unchanged(entry));
+        first,
+        next,
+        nonce,
+        time,
+        mark,
+        consumed,
+        Map.copyOf(streams),
+        Map.copyOf(trimmed),
+        Expectation.unchanged(entry));
   }
 }

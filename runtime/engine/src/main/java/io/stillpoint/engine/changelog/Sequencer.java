@@ -10,6 +10,7 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.changelog.LogHead.ShardKey;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.StreamDefinition;
@@ -21,7 +22,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -181,9 +184,34 @@ public final class Sequencer {
     if (changes.isEmpty()) {
       return oldest.get(0).time() < horizon && log.fence(head);
     }
-    LogHead trimmed = head.withFirst(head.first() + changes.size());
+    long first = head.first() + changes.size();
+    LogHead trimmed = head.trimmedTo(first, lastRecordsBefore(first, log, head));
     changes.add(0, log.put(LogHead.KEY, head.expectation(), trimmed.encode()));
     log.commit(changes);
     return true;
+  }
+
+  /** Returns what {@link LogHead#trimmed} becomes once the log starts with a later chunk. */
+  private static Map<ShardKey, Bookmark> lastRecordsBefore(
+      long first, ChangeLog log, LogHead head) {
+    Map<Long, StreamDefinition> streams =
+        log.settings().streams().stream()
+            .collect(Collectors.toMap(StreamDefinition::id, stream -> stream));
+    Map<ShardKey, Bookmark> last = new HashMap<>(head.trimmed());
+    long next = streams.isEmpty() ? first : head.first();
+    while (next < first) {
+      for (Chunk chunk : log.chunks(next, first)) {
+        for (LogRecord record : chunk.records()) {
+          StreamDefinition stream = streams.get(record.change().streamId());
+          if (stream != null) {
+            last.put(
+                new ShardKey(stream.id(), stream.shardOf(record.change().hash())), record.end());
+          }
+        }
+        next++;
+      }
+    }
+    last.keySet().removeIf(shard -> !streams.containsKey(shard.stream()));
+    return last;
   }
 }

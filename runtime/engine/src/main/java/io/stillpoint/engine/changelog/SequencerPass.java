@@ -51,6 +51,7 @@ final class SequencerPass {
   private final List<LogRecord> chunk = new ArrayList<>();
   private long chunkBytes;
   private long nextChunk;
+  private int lastNonce;
   private long time;
   private int size;
 
@@ -59,6 +60,7 @@ final class SequencerPass {
     this.start = start;
     head = log.head();
     nextChunk = head.next();
+    lastNonce = head.nonce();
     time = head.time();
   }
 
@@ -96,10 +98,12 @@ final class SequencerPass {
         new LogHead(
             head.first(),
             nextChunk,
+            lastNonce,
             time,
             mark,
             consumed + (mark == head.mark() ? head.consumed() : 0),
             spans(remaining == DRAINED),
+            head.trimmed(),
             head.expectation());
     if (changes.isEmpty() && next.equals(head)) {
       return remaining;
@@ -182,7 +186,8 @@ final class SequencerPass {
 
   private void append(Entry entry) {
     ChangeRecord change = ChangeRecord.read(ByteBuffer.wrap(entry.value().array()));
-    chunk.add(new LogRecord(Chunk.firstPosition(nextChunk) + chunk.size(), time, change));
+    int nonce = chunk.isEmpty() ? Chunk.newNonce() : chunk.get(0).nonce();
+    chunk.add(new LogRecord(Chunk.firstPosition(nextChunk) + chunk.size(), nonce, time, change));
     if (change.isRemoval()) {
       deletionNotes.put(
           change.digest(),
@@ -199,7 +204,9 @@ final class SequencerPass {
 
   private void endChunk() {
     if (!chunk.isEmpty()) {
-      changes.add(log.put(Chunk.key(nextChunk++), Expectation.any(), Chunk.of(chunk).value()));
+      changes.add(
+          log.put(Chunk.key(nextChunk++), Expectation.any(), Chunk.of(chunk, lastNonce).value()));
+      lastNonce = chunk.get(0).nonce();
       chunk.clear();
       chunkBytes = 0;
     }

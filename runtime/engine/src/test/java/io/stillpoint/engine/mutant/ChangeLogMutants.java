@@ -37,6 +37,11 @@ final class ChangeLogMutants {
                 "published.version() <= archive.version()",
                 "true"),
         Mutant.ofEngine(
+                "reuses sequence numbers after a rollback",
+                "io.stillpoint.engine.backup.StreamResumeTest#neverReusesNumbersOrSkipsWritesAfterRollback",
+                "DDB-6/reused")
+            .edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE"),
+        Mutant.ofEngine(
                 "restores superseded versions",
                 ARCHIVE + "keepsRecoveryPeriodAndDeletesOlderFiles",
                 "DDB-6/restored")

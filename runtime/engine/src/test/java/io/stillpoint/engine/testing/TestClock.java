@@ -18,6 +18,7 @@ public final class TestClock extends EngineClock {
 
   private final List<Timer> timers = new ArrayList<>();
   private volatile Duration skipped = Duration.ZERO;
+  private volatile Duration wallClockError = Duration.ZERO;
 
   /** The task is a {@link FutureTask}, so it runs once although it is scheduled repeatedly. */
   private record Timer(
@@ -25,7 +26,7 @@ public final class TestClock extends EngineClock {
 
   @Override
   public Instant instant() {
-    return super.instant().plus(skipped);
+    return super.instant().plus(skipped).plus(wallClockError);
   }
 
   @Override
@@ -45,6 +46,11 @@ public final class TestClock extends EngineClock {
   /** Returns the number of tasks that are scheduled or running. */
   public synchronized long pendingTasks() {
     return timers.stream().filter(timer -> !timer.task().isDone()).count();
+  }
+
+  /** Makes the time of day wrong, or corrects it. Timers are not affected. */
+  public void setWallClockError(Duration error) {
+    wallClockError = error;
   }
 
   public synchronized void advance(Duration duration) {

@@ -51,6 +51,11 @@ public record StreamDefinition(
     return disabledAt == null || now.isBefore(disabledAt.plus(RETENTION));
   }
 
+  /** Returns the number of the shard for the hash of a partition key. */
+  public int shardOf(int hash) {
+    return Math.floorMod(hash, shards);
+  }
+
   /** Returns the StreamLabel, which is the last part of the stream's ARN. */
   public String label() {
     return DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS", Locale.ROOT)

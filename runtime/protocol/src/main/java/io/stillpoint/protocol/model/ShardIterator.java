@@ -12,13 +12,14 @@ import java.util.regex.Pattern;
  * by itself.
  *
  * @param position the inclusive position in the table's change log
+ * @param nonce identifies the log's records before the position, or is 0
  */
-public record ShardIterator(StreamRef stream, int shard, long position, Instant issued) {
+public record ShardIterator(StreamRef stream, int shard, long position, int nonce, Instant issued) {
   /** How long an iterator is valid (API Reference, GetShardIterator). */
   public static final Duration LIFETIME = Duration.ofMinutes(15);
 
   private static final Pattern FORMAT =
-      Pattern.compile("(arn:[^|]+)\\|1\\|(\\d)-(\\d{1,18})-(\\d{1,15})-\\w+");
+      Pattern.compile("(arn:[^|]+)\\|1\\|(\\d)-(\\d{1,18})-(\\d{1,15})(?:-(\\d{1,8}))?-\\w+");
 
   static ShardIterator parse(String text) {
     Matcher parts = FORMAT.matcher(text);
@@ -28,6 +29,7 @@ public record ShardIterator(StreamRef stream, int shard, long position, Instant 
               StreamRef.of(parts.group(1)),
               Integer.parseInt(parts.group(2)),
               Long.parseLong(parts.group(3)),
+              parts.group(5) == null ? 0 : Integer.parseInt(parts.group(5)),
               Instant.ofEpochMilli(Long.parseLong(parts.group(4))));
       if (iterator.encode().equals(text)) {
         return iterator;
@@ -38,7 +40,8 @@ public record ShardIterator(StreamRef stream, int shard, long position, Instant 
 
   /** Returns the text for clients. A checksum keeps a damaged iterator from skipping records. */
   public String encode() {
-    String text = stream.arn() + "|1|" + shard + "-" + position + "-" + issued.toEpochMilli();
+    String place = shard + "-" + position + "-" + issued.toEpochMilli();
+    String text = stream.arn() + "|1|" + place + (nonce == 0 ? "" : "-" + nonce);
     return text + "-" + Bytes.utf8(text).sha256().slice(0, Long.BYTES).hex();
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.changelog.LogHead;
@@ -110,16 +111,40 @@ public final class StreamReader {
             .filter(each -> each.id().equals(request.shardId()))
             .findAny()
             .orElseThrow(() -> notFound("Shard does not exist"));
-    long position =
+    Bookmark start =
         switch (request.type()) {
-          case TRIM_HORIZON -> Chunk.firstPosition(span().start());
-          case LATEST -> latestPosition();
-          case AT_TIMESTAMP -> positionAt(requireNonNull(request.timestamp()));
-          case AT_SEQUENCE_NUMBER -> position(shard, requireNonNull(request.sequenceNumber()));
+          case TRIM_HORIZON -> trimHorizon();
+          case LATEST -> bookmarkAt(latestPosition());
+          case AT_TIMESTAMP -> bookmarkAt(positionAt(requireNonNull(request.timestamp())));
+          case AT_SEQUENCE_NUMBER -> resume(shard, requireNonNull(request.sequenceNumber()), false);
           case AFTER_SEQUENCE_NUMBER ->
-              position(shard, requireNonNull(request.sequenceNumber())) + 1;
+              resume(shard, requireNonNull(request.sequenceNumber()), true);
         };
-    return new ShardIterator(ref, shard.number(), position, now);
+    return iteratorAt(shard, start);
+  }
+
+  private ShardIterator iteratorAt(Shard shard, Bookmark place) {
+    return new ShardIterator(ref, shard.number(), place.position(), place.nonce(), now);
+  }
+
+  private Bookmark trimHorizon() {
+    return bookmarkAt(Chunk.firstPosition(span().start()));
+  }
+
+  /** Returns the bookmark for a position from the start to the end of the stream's span. */
+  private Bookmark bookmarkAt(long position) {
+    long chunk = Chunk.numberAt(position);
+    if (chunk == head.next()) {
+      return head.end();
+    }
+    // The end of a closed stream can have been trimmed, and then no record can be skipped.
+    return chunk < head.first()
+        ? new Bookmark(position, Chunk.NO_NONCE)
+        : chunk(chunk).bookmarkAt(position);
+  }
+
+  private Chunk chunk(long number) {
+    return log.chunks(number, number + 1).get(0);
   }
 
   private long latestPosition() {
@@ -140,28 +165,70 @@ public final class StreamReader {
     long chunk = Math.max(span().start(), log.firstChunkSince(head, time));
     return chunk >= endChunk()
         ? latest
-        : log.chunks(chunk, chunk + 1).get(0).records().stream()
+        : chunk(chunk).records().stream()
             .filter(record -> record.time() >= time)
             .findFirst()
             .orElseThrow()
             .position();
   }
 
-  private long position(Shard shard, String sequenceNumber) {
-    long position = shard.position(sequenceNumber);
-    if (position < 0 || position > Chunk.firstPosition(endChunk())) {
-      throw ServiceException.validation("Invalid SequenceNumber for the shard");
+  /** Returns the place at or after a SequenceNumber. */
+  private Bookmark resume(Shard shard, String sequenceNumber, boolean after) {
+    Shard.Parsed number =
+        shard
+            .parse(sequenceNumber)
+            .orElseThrow(() -> ServiceException.validation("Invalid SequenceNumber for the shard"));
+    long position = number.position();
+    Bookmark following = new Bookmark(position + 1, number.nonce());
+    long chunk = Chunk.numberAt(position);
+    if (chunk < span().start()) {
+      if (after && following.equals(head.trimmed().get(shard.key()))) {
+        return trimHorizon();
+      }
+      throw trimmed();
     }
-    requireUntrimmed(position);
-    return position;
+    if (chunk < endChunk()) {
+      Chunk found = chunk(chunk);
+      if (found.nonce() == number.nonce()) {
+        return after ? following : found.bookmarkAt(position);
+      }
+    }
+    boolean isLimitOfRange =
+        number.nonce() == Chunk.NO_NONCE
+            && position == Chunk.firstPosition(chunk)
+            && (chunk == span().start() || chunk == span().end());
+    if (isLimitOfRange) {
+      return bookmarkAt(position);
+    }
+    throw rolledBack();
   }
 
-  private void requireUntrimmed(long position) {
-    if (Chunk.numberAt(position) < span().start()) {
-      throw new ServiceException(
-          ErrorType.TRIMMED_DATA_ACCESS,
-          "The operation attempted to read past the oldest stream record in a shard");
+  /** Returns the place of an iterator, or the trim horizon if no record of its shard is between. */
+  private Bookmark resume(Shard shard, ShardIterator from) {
+    if (Chunk.numberAt(from.position()) >= span().start()) {
+      return new Bookmark(from.position(), from.nonce());
     }
+    // A log without nonces did not record what it trimmed.
+    Bookmark lastTrimmed = head.trimmed().get(shard.key());
+    if (from.nonce() == Chunk.NO_NONCE
+        || (lastTrimmed != null && lastTrimmed.position() > from.position())) {
+      throw trimmed();
+    }
+    return trimHorizon();
+  }
+
+  private static ServiceException trimmed() {
+    return new ServiceException(
+        ErrorType.TRIMMED_DATA_ACCESS,
+        "The operation attempted to read past the oldest stream record in a shard");
+  }
+
+  /** Has the type to which consumers respond by starting again at the trim horizon. */
+  private static ServiceException rolledBack() {
+    return new ServiceException(
+        ErrorType.TRIMMED_DATA_ACCESS,
+        "The stream no longer has the records before this position, because the table's database"
+            + " was rolled back. Continue from TRIM_HORIZON.");
   }
 
   /**
@@ -170,44 +237,53 @@ public final class StreamReader {
    * @param maxBytes only the first record may exceed this size
    */
   public Records read(ShardIterator from, int limit, long maxBytes) {
-    long chunk = Chunk.numberAt(from.position());
-    // An iterator can be beyond the end only after a restore of the database.
-    if (from.issued().plus(ShardIterator.LIFETIME).isBefore(now) || chunk > endChunk()) {
+    if (from.issued().plus(ShardIterator.LIFETIME).isBefore(now)) {
       throw new ServiceException(
           ErrorType.EXPIRED_ITERATOR,
           "Iterator expired. The iterator was created at " + from.issued());
     }
-    requireUntrimmed(from.position());
     Shard shard = new Shard(stream, from.shard());
+    Bookmark next = resume(shard, from);
+    if (!isBeforeEnd(next) && !isEnd(next)) {
+      throw rolledBack();
+    }
     List<LogRecord> records = new ArrayList<>();
     long bytes = 0;
-    for (int reads = 0; reads < MAX_READS && chunk < endChunk(); reads++) {
-      List<Chunk> chunks = log.chunks(chunk, endChunk());
-      for (LogRecord record : select(chunks, shard, from.position())) {
-        bytes += record.change().length();
-        if (records.size() == limit || (bytes > maxBytes && !records.isEmpty())) {
-          return page(shard, records, record.position());
+    for (int reads = 0; reads < MAX_READS && isBeforeEnd(next); reads++) {
+      for (Chunk chunk : log.chunks(Chunk.numberAt(next.position()), endChunk())) {
+        if (!chunk.bookmarkAt(next.position()).equals(next)) {
+          throw rolledBack();
         }
-        records.add(record);
+        for (LogRecord record : select(chunk, shard, next.position())) {
+          bytes += record.change().length();
+          if (records.size() == limit || (bytes > maxBytes && !records.isEmpty())) {
+            return page(shard, records, chunk.bookmarkAt(record.position()));
+          }
+          records.add(record);
+        }
+        next = chunk.end();
       }
-      chunk += chunks.size();
     }
-    return page(shard, records, Math.max(from.position(), Chunk.firstPosition(chunk)));
+    return page(shard, records, next);
   }
 
-  private static List<LogRecord> select(List<Chunk> chunks, Shard shard, long from) {
-    return chunks.stream()
-        .flatMap(chunk -> chunk.records().stream())
+  private boolean isBeforeEnd(Bookmark place) {
+    return Chunk.numberAt(place.position()) < endChunk();
+  }
+
+  private boolean isEnd(Bookmark place) {
+    Bookmark end = bookmarkAt(Chunk.firstPosition(endChunk()));
+    return place.position() == end.position() && (place.equals(end) || endChunk() < head.first());
+  }
+
+  private static List<LogRecord> select(Chunk chunk, Shard shard, long from) {
+    return chunk.records().stream()
         .filter(record -> record.position() >= from && shard.contains(record.change()))
         .toList();
   }
 
-  private Records page(Shard shard, List<LogRecord> records, long next) {
-    return new Records(
-        shard,
-        records,
-        Chunk.numberAt(next) >= span().end()
-            ? null
-            : new ShardIterator(ref, shard.number(), next, now));
+  private Records page(Shard shard, List<LogRecord> records, Bookmark next) {
+    boolean closed = Chunk.numberAt(next.position()) >= span().end();
+    return new Records(shard, records, closed ? null : iteratorAt(shard, next));
   }
 }

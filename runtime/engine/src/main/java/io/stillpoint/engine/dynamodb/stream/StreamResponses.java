@@ -3,7 +3,6 @@ package io.stillpoint.engine.dynamodb.stream;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.stream.Shard;
@@ -79,9 +78,9 @@ final class StreamResponses {
 
   private static void shard(JsonWriter out, Shard shard, LogHead.Span span) {
     out.object().member("ShardId", shard.id()).name("SequenceNumberRange").object();
-    out.member("StartingSequenceNumber", shard.sequenceNumber(Chunk.firstPosition(span.start())));
+    out.member("StartingSequenceNumber", shard.startingNumber(span));
     if (span.isClosed()) {
-      out.member("EndingSequenceNumber", shard.sequenceNumber(Chunk.firstPosition(span.end())));
+      out.member("EndingSequenceNumber", shard.endingNumber(span));
     }
     out.endObject().endObject();
   }
@@ -99,7 +98,7 @@ final class StreamResponses {
   private static void record(JsonWriter out, Shard shard, LogRecord record, String region) {
     ChangeRecord change = record.change();
     StreamDefinition.ViewType view = shard.stream().viewType();
-    String sequenceNumber = shard.sequenceNumber(record.position());
+    String sequenceNumber = shard.sequenceNumber(record);
     Bytes id = change.batch().bytes().concat(Bytes.utf8(sequenceNumber)).sha256();
     out.object().member("eventID", id.slice(0, EVENT_ID_BYTES).hex());
     out.member("eventName", change.isRemoval() ? "REMOVE" : change.event().name());

@@ -26,6 +26,7 @@ import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
+import io.stillpoint.engine.changelog.stream.Shard;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
@@ -39,11 +40,13 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.GetShardIterator;
 import io.stillpoint.protocol.model.ShardIterator;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Threads;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -200,10 +203,47 @@ class ChangeLogTest {
     Bytes formatOne =
         Bytes.wrap(new byte[] {1})
             .concat(value.slice(1, 25))
-            .concat(value.slice(41, value.length()));
+            .concat(value.slice(49, value.length()));
     load(Spaces.STREAM, List.of(new Entry(head.key(), WriteId.fresh(), formatOne)));
     assertEquals(List.of("INSERT", "MODIFY"), events());
     assertEquals(new LogHead.Span(0, Long.MAX_VALUE), log.head().span(stream()));
+  }
+
+  @Test
+  void keepsNumbersOfChunksWithoutNonces() {
+    putTwoAtOnce();
+    sequencer.catchUp(log, deadline());
+    Entry head = entries(Spaces.STREAM).get(0);
+    Entry chunk = entries(Spaces.STREAM).get(1);
+    load(Spaces.STREAM, List.of(withoutNonces(head, 2, 41), withoutNonces(chunk, 1, 9)));
+    put("a", 2);
+
+    StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
+    StreamReader reader = new StreamReader(log, sequencer, ref);
+    Shard shard = new Shard(stream(), 0);
+    String first = stream().id() + "0".repeat(19);
+    ShardIterator iterator =
+        reader.iterator(
+            new GetShardIterator(
+                ref, shard.id(), GetShardIterator.Type.AFTER_SEQUENCE_NUMBER, first, null));
+    List<BigInteger> numbers =
+        reader.read(iterator, 10, 1 << 20).records().stream()
+            .map(record -> new BigInteger(shard.sequenceNumber(record)))
+            .toList();
+    assertEquals(2, numbers.size());
+    assertEquals(new BigInteger(first).add(BigInteger.TEN), numbers.get(0));
+    assertTrue(numbers.get(1).compareTo(numbers.get(0)) > 0);
+  }
+
+  /** Converts a head or chunk to its earlier format, which lacks eight bytes at an offset. */
+  private static Entry withoutNonces(Entry entry, int format, int offset) {
+    Bytes value = entry.value();
+    return new Entry(
+        entry.key(),
+        WriteId.fresh(),
+        Bytes.wrap(new byte[] {(byte) format})
+            .concat(value.slice(1, offset))
+            .concat(value.slice(offset + 8, value.length())));
   }
 
   /** Runs the background task, and counts the deleted entries that an LSM store would step over. */
@@ -382,7 +422,7 @@ class ChangeLogTest {
   void trimsAfterOneDayAndExpiresIterators() {
     put("a", 1);
     StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
-    ShardIterator old = new ShardIterator(ref, 0, 0, Instant.now());
+    ShardIterator old = new ShardIterator(ref, 0, 0, 0, Instant.now());
     clockOffset = Duration.ofHours(23);
     assertEquals(ErrorType.EXPIRED_ITERATOR, failure(old));
     assertFalse(sequencer.trim(log));
@@ -390,7 +430,7 @@ class ChangeLogTest {
     trimAll();
     assertEquals(
         ErrorType.TRIMMED_DATA_ACCESS,
-        failure(new ShardIterator(ref, 0, 0, sequencer.clock().instant())));
+        failure(new ShardIterator(ref, 0, 0, 0, sequencer.clock().instant())));
     assertEquals(1, entries(Spaces.STREAM).size(), "only the head remains");
     put("a", 2);
     assertEquals(List.of("MODIFY"), events());
