@@ -36,7 +36,7 @@ public final class ArchiveList extends ReadOnlyCommand {
   }
 
   private static String format(List<DisasterRecovery.Archive> archives) {
-    TextTable text = new TextTable("ACCOUNT", "TABLE", "EARLIEST", "LATEST", "PROBLEM");
+    TextTable text = new TextTable("ACCOUNT", "TABLE", "EARLIEST", "LATEST", "ID", "PROBLEM");
     for (DisasterRecovery.Archive row : archives) {
       // With milliseconds, because a rounded time may not be restorable.
       text.row(
@@ -44,6 +44,7 @@ public final class ArchiveList extends ReadOnlyCommand {
           row.table(),
           Objects.toString(row.earliest(), ""),
           Objects.toString(row.latest(), ""),
+          row.id(),
           row.problem());
     }
     return archives.isEmpty() ? "No archives." : text.toString();

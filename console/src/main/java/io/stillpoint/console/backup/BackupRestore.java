@@ -7,6 +7,9 @@ import io.stillpoint.engine.admin.DisasterRecovery;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,6 +54,13 @@ public final class BackupRestore extends JobCommand {
       description = "Restore from the table's archive: an ISO 8601 time, or latest.")
   String time;
 
+  @Option(
+      names = "--use",
+      paramLabel = "ID",
+      description =
+          "With --time: the archive to use. With --all: a table's archive or backup; may be repeated.")
+  List<String> sources = new ArrayList<>();
+
   @Mixin AccountOption account;
   @Mixin RestoreAll all;
 
@@ -67,7 +77,12 @@ public final class BackupRestore extends JobCommand {
     if (time == null && !account.id().equals(new AccountOption().id())) {
       throw usageError("--account applies only to --time.");
     }
-    return all.selected ? all.execute(shell, instance, this) : super.execute(shell);
+    if (!all.selected && sources.size() > (time == null ? 0 : 1)) {
+      throw usageError("--use applies once to --time, or to --all.");
+    }
+    return all.selected
+        ? all.execute(shell, instance, Set.copyOf(sources), this)
+        : super.execute(shell);
   }
 
   @Override
@@ -76,7 +91,13 @@ public final class BackupRestore extends JobCommand {
         ? shell.service(Backups.class).restore(source, table, instance)
         : shell
             .service(DisasterRecovery.class)
-            .restoreToTime(account.id(), source, parseTime(), table, instance);
+            .restoreToTime(
+                account.id(),
+                source,
+                parseTime(),
+                sources.isEmpty() ? null : sources.get(0),
+                table,
+                instance);
   }
 
   private Instant parseTime() {

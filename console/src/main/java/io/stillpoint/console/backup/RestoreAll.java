@@ -55,13 +55,13 @@ final class RestoreAll {
     return confirmed || resumeTtl || deleted || masterKey != null || deployment != null;
   }
 
-  String execute(Shell shell, String instance, JobCommand command) {
+  String execute(Shell shell, String instance, Set<String> sources, JobCommand command) {
     if (masterKey != null && !masterKey.isAbsolute()) {
       throw CommandException.usageError(
           "Give the absolute path of the master key: the server reads it.");
     }
     DisasterRecovery recovery = shell.service(DisasterRecovery.class);
-    var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted);
+    var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources);
     Plan plan = recovery.plan(request);
     if (plan.tables().isEmpty() && plan.keys().isEmpty()) {
       throw CommandException.failed(

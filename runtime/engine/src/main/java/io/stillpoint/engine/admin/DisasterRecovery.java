@@ -3,6 +3,7 @@ package io.stillpoint.engine.admin;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +15,14 @@ public interface DisasterRecovery {
   /**
    * Describes an archive for point-in-time recovery.
    *
+   * @param id names it in {@link #restoreToTime} and {@link Request#sources}
    * @param earliest the first restorable time; like {@code latest}, null if the archive is damaged
    * @param problem why the archive is of limited use, or empty
    */
   record Archive(
       String account,
       String table,
+      String id,
       @Nullable Instant earliest,
       @Nullable Instant latest,
       String folder,
@@ -32,12 +35,24 @@ public interface DisasterRecovery {
    * @param instance null for each table's former instance, or else the configured placement
    * @param masterKey the absolute path of the lost master key; null to try this server's
    * @param unlisted whether to include the tables that the deployment did not have at its last save
+   * @param sources the IDs of the backups and archives that the operator has chosen, at most one
+   *     for each table name
    */
   record Request(
       @Nullable String deployment,
       @Nullable String instance,
       @Nullable Path masterKey,
-      boolean unlisted) {}
+      boolean unlisted,
+      Set<String> sources) {
+    /** Creates a request that chooses no source. */
+    public Request(
+        @Nullable String deployment,
+        @Nullable String instance,
+        @Nullable Path masterKey,
+        boolean unlisted) {
+      this(deployment, instance, masterKey, unlisted, Set.of());
+    }
+  }
 
   /** What recovery does with a table or key. BLOCKED makes it incomplete; SKIP does not. */
   enum Action {
@@ -92,12 +107,14 @@ public interface DisasterRecovery {
    * Starts a restore as RestoreTableToPointInTime does, and returns the ID of its job.
    *
    * @param time null for the latest restorable time
+   * @param archive the ID of the archive to use; null for that of the table's current history
    * @param instance null for the configured placement
    */
   String restoreToTime(
       String account,
       String table,
       @Nullable Instant time,
+      @Nullable String archive,
       String target,
       @Nullable String instance);
 

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backup.BackupCatalog.Backup;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.config.Schedule;
+import io.stillpoint.engine.backup.continuous.RestoreSource;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -17,6 +18,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +82,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
         backups.stream()
             .filter(backup -> backup.state() == BackupCatalog.State.AVAILABLE)
             .map(Backup::info)
+            .sorted(Comparator.comparing(RestoreSource.Backup::new, RestoreSource.ORDER))
             .toList();
     complete.stream()
         .limit(Math.max(0, complete.size() - schedule.keep()))

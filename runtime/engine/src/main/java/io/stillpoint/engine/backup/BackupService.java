@@ -1,6 +1,5 @@
 package io.stillpoint.engine.backup;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
@@ -26,6 +25,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobRunner;
@@ -47,7 +47,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -172,7 +171,8 @@ public final class BackupService implements AutoCloseable {
                 () -> onStarted(job));
         case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
         case DELETE -> new DeleteHandler(context, helpers, job);
-        case VERIFY -> new VerifyHandler(context, helpers, job, verifySlots, queued.progress());
+        case VERIFY ->
+            new VerifyHandler(context, helpers, job, continuous, verifySlots, queued.progress());
       };
     }
   }
@@ -226,11 +226,12 @@ public final class BackupService implements AutoCloseable {
 
   /** Like {@link #findDeployment}, but assigns a random ID if necessary. */
   public String deployment() {
-    if (findDeployment().isEmpty()) {
-      new Metadata(context.registry())
-          .add(StoreOwner.COLLECTION, "id", Bytes.utf8(UUID.randomUUID().toString()));
-    }
-    return findDeployment().orElseThrow();
+    return new StoreOwner(context.registry()).assignDeployment();
+  }
+
+  /** Returns the ID of the table that has a name, even if its instance is unavailable. */
+  public Optional<TableId> findRegistered(String account, String table, Deadline deadline) {
+    return context.registry().find(account, table, deadline).map(TableRegistration::table);
   }
 
   /** Returns whether this deployment has completed the disaster recovery of a lost table. */

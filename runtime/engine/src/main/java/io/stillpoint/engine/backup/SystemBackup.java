@@ -59,7 +59,7 @@ record SystemBackup(BackupContext context, BackupService service)
             .with(Parameter.NAME, table.name() + BackupInfo.SYSTEM_SUFFIX);
     BackupInfo.Origin origin =
         new BackupInfo.Origin(
-            "archive", BackupInfo.Consistency.SNAPSHOT, window.source(time), false, time);
+            "archive", BackupInfo.Consistency.SNAPSHOT, window.source(time), false, time, null);
     BackupInfo info = job.describe(table, origin, size.entries(), size.bytes());
     context.store(job).put(info.folder() + Manifest.FILE, new Manifest(info, List.of()).encode());
     context.catalog().add(job.require(Parameter.STORE), info);

@@ -7,6 +7,7 @@ import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.continuous.ArchiveCheck;
+import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import io.stillpoint.engine.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.verify.Check;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class VerifyHandler extends BackupJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VerifyHandler.class);
 
+  private final ContinuousBackups archives;
   private final JobSlots heap;
   private final Slots.Slot slot;
   private final Verifications results;
@@ -45,9 +47,11 @@ final class VerifyHandler extends BackupJobHandler {
       BackupContext context,
       ExecutorService helpers,
       BackupJob job,
+      ContinuousBackups archives,
       JobSlots heap,
       Bytes checkpoint) {
     super(context, helpers, job);
+    this.archives = archives;
     this.heap = heap;
     slot = context.backends().slots().forJob(() -> "verification of " + job.table().name());
     results = new Verifications(context.registry());
@@ -114,7 +118,7 @@ final class VerifyHandler extends BackupJobHandler {
       check =
           result.archive()
               ? new ArchiveCheck(
-                  context.control().changeLogs(), context.stores().store(), total, result)
+                  context.control().changeLogs(), context.stores().store(), archives, total, result)
               : new TableCheck(
                   job().table(), job().get(Parameter.REPAIR) != null, result, position);
     }

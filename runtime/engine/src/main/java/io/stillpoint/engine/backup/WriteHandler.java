@@ -6,20 +6,26 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backup.BackupJob.Parameter;
 import io.stillpoint.engine.backup.JobStatus.Activity;
 import io.stillpoint.engine.backup.JobStatus.Phase;
+import io.stillpoint.engine.backup.config.StoreOwner;
+import io.stillpoint.engine.backup.continuous.KnownTimelines;
+import io.stillpoint.engine.backup.continuous.Predecessors;
 import io.stillpoint.engine.backup.files.AmazonManifests;
 import io.stillpoint.engine.backup.files.BackupInfo.Consistency;
 import io.stillpoint.engine.backup.files.BackupInfo.Origin;
 import io.stillpoint.engine.backup.files.DataFileWriter;
 import io.stillpoint.engine.backup.files.ItemSource;
 import io.stillpoint.engine.backup.files.Manifest;
+import io.stillpoint.engine.backup.files.Position;
 import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.snapshot.OpenSnapshot;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.protocol.model.StoredItem;
@@ -143,6 +149,11 @@ final class WriteHandler extends BackupJobHandler {
   private long openSnapshot() {
     TableDefinition table = job().table();
     LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
+    // Read before the snapshot opens, so that everything in it is older.
+    Predecessors predecessors =
+        job().kind() == BackupJob.Kind.BACKUP
+            ? new Predecessors(context.store(job()), table)
+            : null;
     OpenSnapshot snapshot =
         context
             .snapshots()
@@ -161,13 +172,27 @@ final class WriteHandler extends BackupJobHandler {
             snapshot.isLogical() ? Consistency.LOGICAL_COPY : Consistency.SNAPSHOT,
             snapshot.marker(),
             snapshot.keyOrdered(),
-            snapshot.openedAt());
+            snapshot.openedAt(),
+            predecessors == null ? null : position(predecessors, definition, located.instance()));
     return context
         .control()
         .sizes()
         .of(BackupContext.toInfo(located))
         .map(sizes -> sizes.items().entries())
         .orElse(0L);
+  }
+
+  /** Returns the position of a snapshot that has just been opened. */
+  private Position position(Predecessors predecessors, TableDefinition table, String instance) {
+    Position next =
+        predecessors
+            .next(new StoreOwner(context.registry()).assignDeployment())
+            .withTimeline(
+                new KnownTimelines(context.backends(), context.registry()).current(instance));
+    return ChangeLogSettings.of(table).hasRecovery()
+        ? predecessors.besideArchive(
+            next, context.control().changeLogs().withLog(table, ChangeLog::endTime))
+        : next;
   }
 
   private BackupException tableDeleted() {
@@ -191,7 +216,12 @@ final class WriteHandler extends BackupJobHandler {
     definition = job().table();
     origin =
         new Origin(
-            "archive", Consistency.SNAPSHOT, "", false, Instant.parse(job().get(Parameter.TIME)));
+            "archive",
+            Consistency.SNAPSHOT,
+            "",
+            false,
+            Instant.parse(job().get(Parameter.TIME)),
+            null);
     return source.estimatedItems();
   }
 

@@ -119,6 +119,17 @@ public record ChangeLog(
     return low;
   }
 
+  /**
+   * Returns a log time after that of every write so far, sequenced or not. Writes nothing, so it
+   * also works on a database that is full or read-only.
+   */
+  public long endTime() {
+    List<Entry> newest = outbox(unsequenced(head()), true, 1, Fetch.KEYS).entries();
+    long pending = newest.isEmpty() ? 0 : OutboxKey.of(newest.get(0)).time();
+    // Read the head again: a record may have moved to the log before the outbox was read.
+    return Math.max(pending, head().time()) + 1;
+  }
+
   /** Reads a page of any space of the table. */
   public Page range(int space, KeyRange range, int limit, Fetch fetch) {
     return range(space, range, limit, BYTES_PER_READ, fetch);

@@ -14,7 +14,9 @@ import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.StreamDefinition;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,6 +45,9 @@ final class SequencerPass {
   /** Exceeds the changes for the head and for the chunks of MAX_BYTES, each with a dirty key. */
   private static final int CHANGES_FOR_CHUNKS = 200;
 
+  /** A log that is further ahead than this has met a wrong clock. */
+  private static final Duration MAX_SKEW = Duration.ofSeconds(1);
+
   private final ChangeLog log;
   private final LogHead head;
   private final Instant start;
@@ -68,7 +73,7 @@ final class SequencerPass {
    * Runs the pass.
    *
    * @param heartbeat whether to advance the head's time to the start of the pass if the outbox is
-   *     drained
+   *     drained, or by a millisecond if it is in the future
    * @param maxRecords exceeded only by a batch that has more records, which cannot be split
    * @return a lower bound for the timestamps of the records that were in the outbox and still are,
    *     or {@link #DRAINED}
@@ -89,7 +94,10 @@ final class SequencerPass {
         consumed == keys.size() && !scan.more()
             ? DRAINED
             : OutboxKey.of(keys.get(Math.min(consumed, keys.size() - 1))).time();
-    if (heartbeat && remaining == DRAINED) {
+    if (heartbeat && head.time() > WriteTimes.of(start.plus(MAX_SKEW))) {
+      // Until the clock catches up, only this gives a restore a time that follows the last record.
+      time = WriteTimes.of(WriteTimes.toInstant(time).truncatedTo(ChronoUnit.MILLIS).plusMillis(1));
+    } else if (heartbeat && remaining == DRAINED) {
       time = Math.max(time, WriteTimes.of(start));
     }
     // The head was read under the fence, so the scan saw every entry that is below the floor.

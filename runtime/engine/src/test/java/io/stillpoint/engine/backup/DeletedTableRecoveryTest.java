@@ -94,7 +94,8 @@ class DeletedTableRecoveryTest extends BackupFixture {
 
     server.engine.clock.advance(Duration.ofDays(34));
 
-    assertEquals(1, server.service.continuous().windows(TestEngine.ACCOUNT, TABLE).size());
+    assertEquals(
+        1, server.service.continuous().archives(TestEngine.ACCOUNT, TABLE).windows().size());
     server.backups.verify(arn, progress -> {});
     server.client.ok("RestoreTableFromBackup", backup);
     server.awaitIdle();

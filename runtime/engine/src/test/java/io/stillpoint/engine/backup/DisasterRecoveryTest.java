@@ -25,12 +25,9 @@ import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.request.Grant;
-import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.format.table.TimeToLive;
 import java.io.IOException;
@@ -38,121 +35,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loses deployments, and recovers them on new servers from the store alone. */
 @Tag("BKP-8")
-class DisasterRecoveryTest {
-  private static final Request ALL = new Request(null, null, null, false);
-
-  @TempDir Path folder;
-  private final Map<BackupServer, TestBackend> running = new HashMap<>();
-  private final Map<String, String> settings = new HashMap<>();
-
-  @AfterEach
-  void stop() {
-    List.copyOf(running.keySet()).forEach(this::lose);
-  }
-
-  private BackupServer start(String name) {
-    return start(name, TestBackend.inMemory());
-  }
-
-  private BackupServer start(String name, TestBackend backend) {
-    BackupServer server = new BackupServer(folder.resolve(name), backend);
-    settings.put("store", folder.resolve("store").toString());
-    server.context.stores().configure(settings);
-    running.put(server, backend);
-    return server;
-  }
-
-  private void lose(BackupServer server) {
-    server.close();
-    running.remove(server).close();
-  }
-
-  private void saveAndLose(BackupServer server) {
-    server.saver.run();
-    assertEquals("", server.saver.problem());
-    lose(server);
-  }
-
-  private static String backUp(BackupServer server, String table) {
-    return server.expect(server.backups.create(ACCOUNT, table, "test", 0), "COMPLETED").id();
-  }
-
-  private static void createAndBackUp(BackupServer server, String table, int items) {
-    server.createTable(table, items, 1);
-    backUp(server, table);
-  }
-
-  private static void delete(BackupServer server, String table) {
-    server.client.ok("DeleteTable", "{'TableName':'" + table + "'}");
-    server.awaitAbsent(table);
-  }
-
-  private static void enableRecovery(BackupServer server, String table) {
-    server.client.ok(
-        "UpdateContinuousBackups",
-        "{'TableName':'%s','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true,'RecoveryPeriodInDays':1}}"
-            .formatted(table));
-  }
-
-  private static Instant archive(BackupServer server, String table) {
-    Instant now = server.service.now();
-    TableDefinition definition = definition(server, table);
-    await(
-        "the archive is current",
-        () -> {
-          server.service.continuous().wake();
-          server.service.continuous().archiveNow(definition);
-          return server.service.continuous().windows(ACCOUNT, table).stream()
-              .anyMatch(w -> w.table().id().equals(definition.id()) && w.latest().isAfter(now));
-        });
-    return server.service.continuous().windows(ACCOUNT, table).get(0).latest();
-  }
-
-  private static TableDefinition definition(BackupServer server, String table) {
-    return TableDocument.decode(server.stored(table).document());
-  }
-
-  private static String key(BackupServer server, String name) {
-    return server.keys.create(
-        ACCOUNT, new Grant(name, Role.ADMIN, List.of()), (key, secret) -> key.id());
-  }
-
-  private static Plan recover(BackupServer server, Request request) {
-    server.recovery.start(request);
-    server.awaitIdle();
-    return server.recovery.plan(request);
-  }
-
-  private static void assertActions(String expected, Plan plan) {
-    assertEquals(
-        expected,
-        plan.tables().stream()
-            .map(step -> step.table() + "=" + step.action())
-            .collect(Collectors.joining(" ")),
-        () -> "[BKP-8/plan] " + plan);
-  }
-
-  private static void assertItems(int items, BackupServer server, String table) {
-    assertEquals(items + 1, server.contents(table).size(), table);
-  }
-
+class DisasterRecoveryTest extends DeploymentsFixture {
   @Test
   void warnsOfAnUnfinishedMigration() {
     BackupServer lost = start("lost");
@@ -252,7 +148,8 @@ class DisasterRecoveryTest {
     Files.writeString(secret, "k".repeat(32));
 
     assertEquals("Music", next.recovery.archives().get(0).table());
-    next.expect(next.recovery.restoreToTime(ACCOUNT, "Music", early, "Early", null), "COMPLETED");
+    next.expect(
+        next.recovery.restoreToTime(ACCOUNT, "Music", early, null, "Early", null), "COMPLETED");
     assertItems(2, next, "Early");
     assertFalse(ChangeLogSettings.of(definition(next, "Early")).isRecording());
 
@@ -268,7 +165,8 @@ class DisasterRecoveryTest {
 
     next.put("Music", 3, "after the recovery");
     archive(next, "Music");
-    next.expect(next.recovery.restoreToTime(ACCOUNT, "Music", null, "Again", null), "COMPLETED");
+    next.expect(
+        next.recovery.restoreToTime(ACCOUNT, "Music", null, null, "Again", null), "COMPLETED");
     assertItems(4, next, "Again");
   }
 

@@ -43,7 +43,17 @@ final class BackupMutants {
                 "recovers deleted tables",
                 TESTS + "DisasterRecoveryTest#restoresLatestStateOfEachTable",
                 "BKP-8/plan")
-            .edit("admin/impl/SourceSelector.java", "&& created.isAfter(state.time())", ""),
+            .edit("admin/impl/SourceSelector.java", "position.follows(state)", "true"),
+        Mutant.ofEngine(
+                "restores from the archive of a stray database",
+                TESTS + "LatestDataTest#leavesArchiveOfStrayDumpOnceRightDatabaseIsBack",
+                "DDB-6/latest")
+            .edit("backup/continuous/Predecessors.java", "return overtaken ?", "return false ?"),
+        Mutant.ofEngine(
+                "recovers from an abandoned timeline",
+                TESTS + "LatestDataTest#ignoresBackupOfAbandonedTimeline",
+                "BKP-8/timeline")
+            .edit("backup/continuous/Resolver.java", "!isAbandoned(source)", "true"),
         Mutant.ofEngine(
                 "reads a plain file in an encrypted store",
                 TESTS + "config.EncryptedStoreTest#explainsWrongSettingsAndChangesKeys",

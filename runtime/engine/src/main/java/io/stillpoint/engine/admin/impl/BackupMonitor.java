@@ -8,6 +8,7 @@ import io.stillpoint.engine.backup.BackupCatalog;
 import io.stillpoint.engine.backup.BackupJob;
 import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.JobStatus;
+import io.stillpoint.engine.backup.continuous.RestoreSource;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -88,11 +89,11 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     return service.maintenance().catalog().list().stream()
         .map(BackupCatalog.Backup::info)
         .filter(info -> info.origin() != null)
+        .map(RestoreSource.Backup::new)
+        .sorted(RestoreSource.ORDER)
         .collect(
             Collectors.toMap(
-                info -> info.table().id(),
-                info -> info.requireOrigin().time(),
-                (one, other) -> one.isAfter(other) ? one : other));
+                backup -> backup.table().id(), RestoreSource::time, (earlier, later) -> later));
   }
 
   @Override

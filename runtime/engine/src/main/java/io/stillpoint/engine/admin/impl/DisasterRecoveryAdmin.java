@@ -5,9 +5,9 @@ import io.stillpoint.engine.admin.DisasterRecovery;
 import io.stillpoint.engine.backup.BackupJob;
 import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.RecoveredTable;
-import io.stillpoint.engine.backup.RestoreSource;
 import io.stillpoint.engine.backup.continuous.ContinuousBackups;
 import io.stillpoint.engine.backup.continuous.RecoveryWindow;
+import io.stillpoint.engine.backup.continuous.RestoreSource;
 import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -92,11 +92,12 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
     return AdminErrors.translate("archive:list", archives).stream()
         .map(
             archive -> {
-              String[] name = RestoreSource.tableOf(archive.folder()).split("/", -1);
+              String[] path = archive.folder().split("/", -1);
               Optional<RecoveryWindow> window = Optional.ofNullable(archive.window());
               return new DisasterRecovery.Archive(
-                  name[0],
-                  name[1],
+                  path[1],
+                  path[2],
+                  path[3],
                   window.map(RecoveryWindow::earliest).orElse(null),
                   window.map(RecoveryWindow::latest).orElse(null),
                   archive.folder(),
@@ -110,6 +111,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       String account,
       String table,
       @Nullable Instant time,
+      @Nullable String archive,
       String target,
       @Nullable String instance) {
     return AdminErrors.translate(
@@ -117,7 +119,9 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         () -> {
           RestoreTableToPointInTime request =
               new RestoreTableToPointInTime(TableRef.of(table), time, BackupAdmin.target(target));
-          return operations.restore(account, request, instance, TableData.defaultDeadline()).id();
+          return operations
+              .restore(account, request, archive, instance, TableData.defaultDeadline())
+              .id();
         });
   }
 
@@ -237,8 +241,8 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         return step(Action.SKIP, "It has not been lost.");
       }
       if (source == null) {
-        if (!choice.damage().isEmpty()) {
-          return step(Action.BLOCKED, choice.damage());
+        if (!choice.problem().isEmpty()) {
+          return step(Action.BLOCKED, choice.problem());
         }
         return saved != null
             ? step(
@@ -256,9 +260,9 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       if (existing != null) {
         return compare(existing, source);
       }
-      return choice.damage().isEmpty()
+      return choice.problem().isEmpty()
           ? restore(source, definition, apply)
-          : step(Action.BLOCKED, choice.damage());
+          : step(Action.BLOCKED, choice.problem());
     }
 
     private @Nullable TableInfo findExisting() {
@@ -310,6 +314,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       if (ChangeLogSettings.of(definition).hasRecovery() && !selector.hasArchive(source)) {
         note = "The store has no usable archive of it, so later writes are missing. " + note;
       }
+      if (selector.hasForked(source)) {
+        note =
+            "Its database was rolled back. For its other histories, see archive:list and --use. "
+                + note;
+      }
       if (source.table().isMigrating()) {
         note =
             "It was backed up during its migration, so it may be incomplete. It will be writable and will not follow its source. "
@@ -317,7 +326,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       }
       RestoreSummary summary =
           new RestoreSummary(
-              source.backup() == null ? "" : source.backup().arn(),
+              source instanceof RestoreSource.Backup backup ? backup.info().arn() : "",
               new JsonFields(tables.describe(definition)).text("TableArn"),
               source.time());
       TableDefinition table =
@@ -327,12 +336,21 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
               .with(RestoreSummary.ORIGIN, source.table().id());
       if (apply) {
         BackupJob planned =
-            source
-                .addTo(service.newJob(BackupJob.Kind.RESTORE, table))
+            reading(source, service.newJob(BackupJob.Kind.RESTORE, table))
                 .with(BackupJob.Parameter.SETTINGS, TableDocument.encode(definition).utf8());
         job = operations.startRestore(planned, instance).id();
       }
       return step(apply ? Action.RESTORING : Action.RESTORE, note.strip());
+    }
+
+    private static BackupJob reading(RestoreSource source, BackupJob job) {
+      if (source instanceof RestoreSource.Backup) {
+        return job.with(BackupJob.Parameter.FOLDER, source.folder());
+      }
+      Instant end = source.time();
+      return job.with(
+          BackupJob.Parameter.SOURCE,
+          new RecoveryWindow(source.folder(), source.table(), end, end).source(end));
     }
 
     /** Chooses the instance, and returns a note if the former one cannot take the table. */

@@ -4,17 +4,19 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.DisasterRecovery;
 import io.stillpoint.engine.backup.BackupService;
-import io.stillpoint.engine.backup.RestoreSource;
+import io.stillpoint.engine.backup.continuous.Listing;
+import io.stillpoint.engine.backup.continuous.Resolver;
+import io.stillpoint.engine.backup.continuous.RestoreSource;
+import io.stillpoint.engine.backup.files.Position;
 import io.stillpoint.engine.backup.files.SavedState;
+import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
-import java.time.Instant;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which table of a name a deployment had when it was lost, and finds its latest data. */
@@ -33,14 +35,14 @@ final class SourceSelector {
    *
    * @param source null if there is nothing to restore
    * @param saved the table in the saved state, or null
-   * @param damage why the latest data may be unreadable, or empty
+   * @param problem why the latest data is unknown or may be unreadable, or empty
    */
   record Choice(
       String account,
       String name,
       @Nullable RestoreSource source,
       SavedState.@Nullable Table saved,
-      String damage) {}
+      String problem) {}
 
   private final @Nullable SavedState state;
   private final Set<String> revoked = new HashSet<>();
@@ -48,7 +50,13 @@ final class SourceSelector {
   /** The tables of the other deployments, and of this server. */
   private final Set<TableId> foreign = new HashSet<>();
 
-  private final RestoreSource.Listing listing;
+  private final Listing<RestoreSource> listing;
+  private final Resolver resolver;
+  private final String own;
+
+  /** The sources that the operator has chosen, by ACCOUNT/TABLE. */
+  private final Map<String, RestoreSource> chosen = new HashMap<>();
+
   private final BackupService service;
   private final boolean unlisted;
 
@@ -56,7 +64,7 @@ final class SourceSelector {
     this.service = service;
     unlisted = request.unlisted();
     List<SavedState> states = SavedState.loadAll(service.stores().store());
-    String own = service.findDeployment().orElse("");
+    own = service.findDeployment().orElse("");
     state = select(states, request.deployment(), own);
     for (SavedState each : states) {
       // A key may have been restored to another deployment, and revoked there.
@@ -66,7 +74,26 @@ final class SourceSelector {
       }
     }
     registry.listAll(TableData.defaultDeadline()).forEach(row -> foreign.add(row.table()));
-    listing = RestoreSource.list(service);
+    listing = Listing.all(service.stores().store());
+    resolver = service.continuous().resolver(states);
+    request.sources().forEach(this::choose);
+  }
+
+  private void choose(String id) {
+    RestoreSource source =
+        listing.sources().stream()
+            .filter(each -> each.id().equals(id) && each.hasData())
+            .findAny()
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        "The store has no usable backup or archive '"
+                            + id
+                            + "'. See backup:list and archive:list."));
+    if (chosen.put(RestoreSource.tableOf(source.folder()), source) != null) {
+      throw new AdminException(
+          "Choose only one backup or archive of '" + source.table().name() + "'.");
+    }
   }
 
   private @Nullable SavedState select(
@@ -85,10 +112,9 @@ final class SourceSelector {
             .filter(each -> requested == null && each.deployment().equals(own))
             .filter(each -> each.tables().stream().allMatch(table -> origin(table).isEmpty()))
             .findAny();
+    // A deployment with tables of its own need not be the other one's replacement.
     if (candidates.size() == 1
-        && original
-            .filter(each -> unlisted || hadTables(each, candidates.get(0).time()))
-            .isEmpty()) {
+        && original.filter(each -> unlisted || !each.tables().isEmpty()).isEmpty()) {
       return candidates.get(0);
     }
     if (candidates.isEmpty() && requested == null) {
@@ -110,21 +136,26 @@ final class SourceSelector {
     throw new AdminException(message.toString());
   }
 
-  /** A deployment that had tables while another one was running is not its replacement. */
-  private static boolean hadTables(SavedState state, Instant time) {
-    return state.tables().stream()
-        .map(SavedState.Table::definition)
-        .anyMatch(table -> table != null && table.created().isBefore(time));
-  }
-
   /** Returns whether this deployment has recovered a table before, and no repetition is wanted. */
   boolean isDone(RestoreSource source) {
     return !unlisted && service.wasRecovered(source.table().id());
   }
 
+  /** Returns whether the last archive of a source's table can restore it. */
   boolean hasArchive(RestoreSource source) {
-    return listing.sources().stream()
-        .anyMatch(each -> each.backup() == null && each.table().id().equals(source.table().id()));
+    return ofSameTable(source).stream()
+        .filter(each -> !(each instanceof RestoreSource.Backup))
+        .max(RestoreSource.ORDER)
+        .filter(RestoreSource::hasData)
+        .isPresent();
+  }
+
+  boolean hasForked(RestoreSource source) {
+    return Resolver.hasForked(ofSameTable(source));
+  }
+
+  private List<RestoreSource> ofSameTable(RestoreSource source) {
+    return Resolver.ofTable(listing.sources(), source.table().id());
   }
 
   Optional<SavedState> state() {
@@ -148,70 +179,113 @@ final class SourceSelector {
     Set<String> names = new TreeSet<>(sources.keySet());
     names.addAll(saved.keySet());
     listing.damaged().forEach(damaged -> names.add(RestoreSource.tableOf(damaged.folder())));
-    List<Choice> choices = new ArrayList<>();
-    for (String name : names) {
-      SavedState.Table table = saved.get(name);
-      RestoreSource source = latest(sources.getOrDefault(name, List.of()), table).orElse(null);
-      boolean wanted = source != null || table != null || state == null || unlisted;
-      String damage =
-          listing.damaged().stream()
-              .filter(damaged -> wanted && RestoreSource.tableOf(damaged.folder()).equals(name))
-              .filter(damaged -> source == null || damaged.time().isAfter(source.time()))
-              .map(damaged -> damaged.problem() + " To use older data, remove " + damaged.folder())
-              .collect(Collectors.joining(" "));
-      String[] parts = name.split("/", -1);
-      choices.add(new Choice(parts[0], parts[1], source, table, damage));
-    }
-    return choices;
+    return names.stream()
+        .map(name -> choice(name, sources.getOrDefault(name, List.of()), saved.get(name)))
+        .toList();
   }
 
-  private Optional<RestoreSource> latest(
+  private Choice choice(
+      String name, List<RestoreSource> sources, SavedState.@Nullable Table saved) {
+    String[] parts = name.split("/", -1);
+    if (chosen.containsKey(name)) {
+      return new Choice(parts[0], parts[1], chosen.get(name), saved, "");
+    }
+    try {
+      List<RestoreSource> table = lostTable(sources, saved);
+      RestoreSource source = resolver.latest(withData(table)).orElse(null);
+      if (source == null && !table.isEmpty()) {
+        return new Choice(
+            parts[0], parts[1], null, saved, "Its archive has no complete base copy.");
+      }
+      boolean wanted = source != null || saved != null || state == null || unlisted;
+      return new Choice(parts[0], parts[1], source, saved, wanted ? damage(name) : "");
+    } catch (BackupException undecided) {
+      return new Choice(parts[0], parts[1], null, saved, Throwables.message(undecided));
+    }
+  }
+
+  private String damage(String name) {
+    return listing.damaged().stream()
+        .filter(damaged -> RestoreSource.tableOf(damaged.folder()).equals(name))
+        .map(
+            damaged ->
+                damaged.problem().getMessage()
+                    + " To use other data, choose it with --use, or remove "
+                    + damaged.folder())
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Returns the sources of the table to restore under a name. */
+  private List<RestoreSource> lostTable(
       List<RestoreSource> sources, SavedState.@Nullable Table saved) {
-    if (saved == null) {
-      return newest(sources, this::isCreatedAfterSave)
-          .or(
-              () ->
-                  newest(
-                      sources,
-                      source ->
-                          (state == null || unlisted) && !foreign.contains(source.table().id())));
+    List<RestoreSource> gone =
+        sources.stream().filter(source -> !foreign.contains(source.table().id())).toList();
+    List<RestoreSource> known = tableAtLoss(sources, gone, saved);
+    if (state != null && !unlisted) {
+      // A later namesake does not count, because a client may have created it on the new server.
+      return known;
     }
-    // A later namesake does not count, because a client may have created it on the new server.
+    if (saved == null && known.isEmpty()) {
+      return resolver.lastTable(gone);
+    }
+    List<RestoreSource> later = gone.stream().filter(source -> mayFollow(source, known)).toList();
+    if (later.isEmpty()) {
+      return known;
+    }
+    // With the recovery, the name has passed to this deployment.
+    if (!known.isEmpty()
+        && service.wasRecovered(known.get(0).table().id())
+        && later.stream().anyMatch(this::isOwn)) {
+      return resolver.lastTable(later);
+    }
+    throw Resolver.competingTables(Stream.concat(known.stream(), later.stream()).toList());
+  }
+
+  /** Returns the sources of the table that the selected deployment last had under a name. */
+  private List<RestoreSource> tableAtLoss(
+      List<RestoreSource> sources, List<RestoreSource> gone, SavedState.@Nullable Table saved) {
+    List<RestoreSource> createdAfterSave =
+        gone.stream()
+            .filter(
+                source ->
+                    beganAfterSave(source)
+                        && (saved == null || !source.table().id().equals(saved.id())))
+            .toList();
+    if (!createdAfterSave.isEmpty() || saved == null) {
+      return resolver.lastTable(createdAfterSave);
+    }
+    List<RestoreSource> listed = withData(Resolver.ofTable(sources, saved.id()));
     // Until a recovered table is backed up, its latest saved data is that of its origin.
-    return newest(sources, source -> source.table().id().equals(saved.id()))
-        .or(() -> newest(sources, source -> origin(saved).equals(Optional.of(source.table().id()))))
-        .map(source -> unlisted ? followRecoveries(sources, source) : source);
+    return listed.isEmpty()
+        ? origin(saved).map(id -> Resolver.ofTable(sources, id)).orElse(listed)
+        : listed;
   }
 
-  /** Returns the data of the last table that was recovered from a source, and lost in turn. */
-  private RestoreSource followRecoveries(List<RestoreSource> sources, RestoreSource source) {
-    Optional<TableId> id = Optional.of(source.table().id());
-    return newest(
-            sources,
-            next ->
-                next.table().setting(RestoreSummary.ORIGIN).equals(id)
-                    && !foreign.contains(next.table().id())
-                    && state().orElseThrow().time().isBefore(next.table().created()))
-        .map(next -> followRecoveries(sources, next))
-        .orElse(source);
+  /** Returns whether a source may be of a table that took the name in another deployment later. */
+  private boolean mayFollow(RestoreSource source, List<RestoreSource> known) {
+    boolean isKnown = !Resolver.ofTable(known, source.table().id()).isEmpty();
+    if (isKnown || source.deployment().equals(state().map(SavedState::deployment))) {
+      return false;
+    }
+    if (source.position() == null) {
+      // The clock only decides whether to ask.
+      return known.stream()
+          .allMatch(each -> source.table().created().isAfter(each.table().created()));
+    }
+    return isOwn(source) || known.stream().allMatch(each -> each.era() < source.era());
   }
 
-  /** A deployment that had lived much longer than its last save would have saved again. */
-  private boolean isCreatedAfterSave(RestoreSource source) {
-    Instant created = source.table().created();
-    return state != null
-        && !foreign.contains(source.table().id())
-        && created.isAfter(state.time())
-        && created.isBefore(state.time().plus(StateSaver.HEARTBEAT.multipliedBy(2)));
+  private boolean isOwn(RestoreSource source) {
+    return source.deployment().equals(Optional.of(own));
   }
 
-  private static Optional<RestoreSource> newest(
-      List<RestoreSource> sources, Predicate<RestoreSource> filter) {
-    return sources.stream()
-        .filter(filter)
-        .max(
-            Comparator.comparing((RestoreSource source) -> source.table().created())
-                .thenComparing(RestoreSource::time));
+  private boolean beganAfterSave(RestoreSource source) {
+    Position position = source.position();
+    return state != null && position != null && position.follows(state);
+  }
+
+  private static List<RestoreSource> withData(List<RestoreSource> sources) {
+    return sources.stream().filter(RestoreSource::hasData).toList();
   }
 
   private static Optional<TableId> origin(SavedState.Table table) {
@@ -221,10 +295,11 @@ final class SourceSelector {
 
   /** Returns the later of the definitions in the saved state and in the source. */
   TableDefinition definition(Choice choice, RestoreSource source) {
+    TableId table = source.table().id();
     return Optional.ofNullable(choice.saved())
+        .filter(saved -> saved.id().equals(table) || origin(saved).equals(Optional.of(table)))
         .map(SavedState.Table::definition)
-        .filter(saved -> saved.status() != TableStatus.CREATING)
-        .filter(saved -> state != null && state.time().isAfter(source.time()))
+        .filter(saved -> saved.status() != TableStatus.CREATING && !beganAfterSave(source))
         .orElse(source.table());
   }
 }

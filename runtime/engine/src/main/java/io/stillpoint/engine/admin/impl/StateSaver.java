@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 @Component(service = StateSaver.class, immediate = true)
 public final class StateSaver {
   /** How often an unchanged state is saved, so that its time shows when the deployment was lost. */
-  static final Duration HEARTBEAT = Duration.ofMinutes(1);
+  private static final Duration HEARTBEAT = Duration.ofMinutes(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -112,7 +112,8 @@ public final class StateSaver {
     // After a recovery, the state may be the only record of a revocation.
     Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
     List<SavedState.Table> known = previous.map(SavedState::tables).orElse(List.of());
-    SavedState next = new SavedState(id, now, describe(rows, known), active, revoked);
+    Set<String> abandoned = service.continuous().timelines().abandoned(previous.stream().toList());
+    SavedState next = new SavedState(id, now, describe(rows, known), active, revoked, abandoned);
     if (previous
         .filter(next::matches)
         .filter(state -> Duration.between(state.time(), now).abs().compareTo(HEARTBEAT) < 0)

@@ -47,6 +47,14 @@ public final class StoreOwner {
     return metadata.get(COLLECTION, "id").map(row -> row.value().utf8());
   }
 
+  /** Like {@link #deployment}, but assigns a random ID if necessary. */
+  public String assignDeployment() {
+    if (deployment().isEmpty()) {
+      metadata.add(COLLECTION, "id", Bytes.utf8(UUID.randomUUID().toString()));
+    }
+    return deployment().orElseThrow();
+  }
+
   /**
    * Checks that no other copy has written to a store. A success counts for five seconds, and for as
    * long as the metadata store is unavailable.

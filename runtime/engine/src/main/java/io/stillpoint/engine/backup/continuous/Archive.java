@@ -3,6 +3,7 @@ package io.stillpoint.engine.backup.continuous;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backup.files.BackupInfo;
 import io.stillpoint.engine.backup.files.ChecksummedJson;
+import io.stillpoint.engine.backup.files.Position;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -19,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The manifest of one uninterrupted history of a table.
@@ -28,8 +30,18 @@ import java.util.UUID;
  * @param table DELETING once the archive is {@linkplain #isFinal final}
  * @param latest the cycles hold every write before this time, and no such write can still commit
  * @param cycles at least one, oldest first; stored under the name "generations"
+ * @param position that of the latest time; null until this version has continued the archive
+ * @param clockFaults the periods whose times do not tell what the table held
  */
-record Archive(String id, long version, TableDefinition table, Instant latest, List<Cycle> cycles) {
+record Archive(
+    String id,
+    long version,
+    TableDefinition table,
+    Instant latest,
+    List<Cycle> cycles,
+    @Nullable Position position,
+    List<ClockFault> clockFaults)
+    implements RestoreSource {
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
   private static final int FORMAT = 1;
@@ -37,13 +49,29 @@ record Archive(String id, long version, TableDefinition table, Instant latest, L
   /** How long files outlive the recovery period, so that a running restore can finish. */
   private static final Duration GRACE = Duration.ofDays(1);
 
-  static Archive start(TableDefinition table, Instant now) {
+  static Archive start(TableDefinition table, Instant now, Position position) {
     return new Archive(
         now.toEpochMilli() + "-" + UUID.randomUUID(),
         0,
         open(table),
         now,
-        List.of(Cycle.start(now)));
+        List.of(Cycle.start(now)),
+        position,
+        List.of());
+  }
+
+  Archive at(Position newPosition) {
+    return new Archive(id, version, table, latest, cycles, newPosition, clockFaults);
+  }
+
+  @Override
+  public Instant time() {
+    return latest;
+  }
+
+  @Override
+  public boolean hasData() {
+    return cycleAt(latest) >= 0;
   }
 
   /** Returns the definition for an archive that is not final. */
@@ -65,7 +93,8 @@ record Archive(String id, long version, TableDefinition table, Instant latest, L
     return ROOT + account + "/" + table + "/";
   }
 
-  String folder() {
+  @Override
+  public String folder() {
     return tableFolder(table.account(), table.name()) + id + "/";
   }
 
@@ -131,6 +160,12 @@ record Archive(String id, long version, TableDefinition table, Instant latest, L
 
   JsonWriter write(JsonWriter out) {
     JsonWriter body = new JsonWriter().object().member("id", id).member("version", version);
+    if (position != null) {
+      position.write(body);
+    }
+    body.name("clockFaults").array();
+    clockFaults.forEach(fault -> fault.write(body));
+    body.endArray();
     body.member("table", TableDocument.encode(table).utf8())
         .member("latest", latest.toString())
         .name("generations")
@@ -146,6 +181,10 @@ record Archive(String id, long version, TableDefinition table, Instant latest, L
         in.number("version"),
         TableDocument.decode(Bytes.utf8(in.text("table"))),
         in.time("latest"),
-        in.children("generations").stream().map(Cycle::read).toList());
+        in.children("generations").stream().map(Cycle::read).toList(),
+        Position.read(in),
+        in.object().get("clockFaults") == null
+            ? List.of()
+            : in.children("clockFaults").stream().map(ClockFault::read).toList());
   }
 }

@@ -51,6 +51,7 @@ public final class ArchiveCheck extends Check {
 
   private final ChangeLogs logs;
   private final BackupStore store;
+  private final ContinuousBackups archives;
   private final long estimatedItems;
 
   /** Null until the archive can restore the table. */
@@ -60,10 +61,15 @@ public final class ArchiveCheck extends Check {
   private long awaited = -1;
 
   public ArchiveCheck(
-      ChangeLogs logs, BackupStore store, long estimatedItems, Verification result) {
+      ChangeLogs logs,
+      BackupStore store,
+      ContinuousBackups archives,
+      long estimatedItems,
+      Verification result) {
     super(result);
     this.logs = logs;
     this.store = store;
+    this.archives = archives;
     this.estimatedItems = estimatedItems;
   }
 
@@ -102,9 +108,16 @@ public final class ArchiveCheck extends Check {
     Optional<Archive> archive =
         findArchive(table)
             .filter(found -> awaited >= 0 && WriteTimes.of(found.latest()) > awaited)
-            .filter(found -> found.cycleAt(found.latest()) >= 0);
+            .filter(found -> isUsedByRestores(found, table));
     awaited = archive.isPresent() ? -1 : awaited;
     return archive;
+  }
+
+  private boolean isUsedByRestores(Archive archive, TableDefinition table) {
+    return archives
+        .latest(table)
+        .filter(window -> window.folder().equals(archive.folder()))
+        .isPresent();
   }
 
   /** Loads the archive that the table's log continues. Returns empty if it has not started. */

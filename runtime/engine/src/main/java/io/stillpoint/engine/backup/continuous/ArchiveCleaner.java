@@ -4,10 +4,14 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.format.table.ChangeLogSettings;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +29,11 @@ final class ArchiveCleaner {
   static void clean(BackupStore store, Set<String> active, Instant now) {
     // The recovery period of a lost deployment's tables stops at its last save.
     Map<TableId, Instant> lastSeen = new HashMap<>();
-    for (SavedState state : SavedState.loadAll(store)) {
+    List<SavedState> states = SavedState.loadAll(store);
+    for (SavedState state : states) {
       state.tables().forEach(table -> lastSeen.put(table.id(), state.time()));
     }
+    Set<TableId> stalled = stalledTables(store, states, now);
     for (String folder : store.folders(Archive.ROOT, 3)) {
       try {
         Archive.load(store, folder)
@@ -38,11 +44,33 @@ final class ArchiveCleaner {
                         archive,
                         archive.isExpired(now)
                             && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
+                            && !stalled.contains(archive.table().id())
                             && !active.contains(folder)));
       } catch (BackupException e) {
         LOG.warn("Cannot delete the expired files of {}: {}", folder, e.getMessage());
       }
     }
+  }
+
+  /**
+   * Returns the tables that have recovery enabled, but no archive within its period. Their instance
+   * is lost, or a clock is wrong, so their expired archives have their latest data.
+   */
+  private static Set<TableId> stalledTables(
+      BackupStore store, List<SavedState> states, Instant now) {
+    Set<TableId> stalled =
+        states.stream()
+            .flatMap(state -> state.tables().stream())
+            .filter(
+                table ->
+                    table.definition() != null
+                        && ChangeLogSettings.of(table.definition()).hasRecovery())
+            .map(SavedState.Table::id)
+            .collect(Collectors.toCollection(HashSet::new));
+    Listing.archives(store).sources().stream()
+        .filter(archive -> archive.window(now).isPresent())
+        .forEach(archive -> stalled.remove(archive.table().id()));
+    return stalled;
   }
 
   private static void clean(BackupStore store, Archive archive, boolean expired) {

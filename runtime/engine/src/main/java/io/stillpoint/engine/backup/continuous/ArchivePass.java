@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backup.continuous;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -80,7 +82,9 @@ final class ArchivePass {
     Archive archive = previous.archive();
     List<Cycle> cycles = archive.retained(now);
     Cycle current =
-        archive.newest().needsSuccessor(now) ? Cycle.start(now) : cycles.remove(cycles.size() - 1);
+        archive.newest().needsSuccessor(now)
+            ? archive.newest().successor(now)
+            : cycles.remove(cycles.size() - 1);
     Instant ready = current.isCopying() ? withLog(log -> copy(log, maxItems)) : current.ready();
     caughtUp = withLog(this::readChanges);
     cycles.add(
@@ -96,8 +100,18 @@ final class ArchivePass {
             archive.version() + 1,
             isFinal ? table : Archive.open(table),
             toMillis(latest),
-            cycles);
+            cycles,
+            requireNonNull(archive.position()).withSequence(WriteTimes.of(toMillis(latest))),
+            clockFaults(cycles.get(0)));
     return new ArchiverState(next, location, server, ready.equals(Instant.MAX) ? cursor : null);
+  }
+
+  private List<ClockFault> clockFaults(Cycle oldest) {
+    List<ClockFault> retained =
+        previous.archive().clockFaults().stream()
+            .filter(fault -> fault.to().isAfter(oldest.ready()))
+            .toList();
+    return ClockFault.observe(retained, toMillis(latest), logs.sequencer().clock().instant());
   }
 
   long nextChunk() {

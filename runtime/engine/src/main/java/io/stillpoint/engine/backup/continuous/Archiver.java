@@ -3,6 +3,7 @@ package io.stillpoint.engine.backup.continuous;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.engine.backup.files.Position;
 import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
@@ -14,6 +15,7 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,11 +43,18 @@ final class Archiver implements TablePoller.Task {
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
   private @Nullable Archive starting;
 
+  /** The ID of the archive of this archiver's last pass. */
+  private @Nullable String continued;
+
   private @Nullable Expectation lastSeen;
   private @Nullable Countdown takeover;
   private Countdown nextCopy;
 
-  private record Observation(TableDefinition table, ArchiveCheckpoint checkpoint, LogHead head) {}
+  private record Observation(
+      TableDefinition table,
+      ArchiveCheckpoint checkpoint,
+      LogHead head,
+      @Nullable String timeline) {}
 
   Archiver(ArchiverContext context, TableDefinition table) {
     this.context = context;
@@ -67,7 +76,10 @@ final class Archiver implements TablePoller.Task {
                 table,
                 log ->
                     new Observation(
-                        log.table().definition(), ArchiveCheckpoint.read(log), log.head()));
+                        log.table().definition(),
+                        ArchiveCheckpoint.read(log),
+                        log.head(),
+                        context.timelines().current(log.table().instance())));
     if (!ChangeLogSettings.of(seen.table()).hasRecovery()) {
       return INTERVAL;
     }
@@ -88,7 +100,7 @@ final class Archiver implements TablePoller.Task {
       return INTERVAL;
     }
     return state != null && resumable
-        ? advance(state, seen.checkpoint(), store, location)
+        ? advance(withPosition(state, seen, store), seen.checkpoint(), store, location)
         : start(seen, store, location);
   }
 
@@ -145,17 +157,43 @@ final class Archiver implements TablePoller.Task {
     }
   }
 
+  /**
+   * Gives the archive the position that makes restores use it. Another history can have taken the
+   * lead only if this archiver's passes were interrupted, or the timeline has changed.
+   */
+  private ArchiverState withPosition(ArchiverState state, Observation seen, BackupStore store) {
+    Archive archive = state.archive();
+    Position position = archive.position();
+    if (position == null) {
+      position = new Predecessors(store, table).next(context.deployment().get());
+    } else if (!archive.id().equals(continued)
+        || !state.server().equals(context.server())
+        || !Objects.equals(position.timeline(), seen.timeline())) {
+      position = new Predecessors(store, table).resumed(archive.id(), position);
+    }
+    return new ArchiverState(
+        archive.at(position.withTimeline(seen.timeline())),
+        state.store(),
+        state.server(),
+        state.cursor());
+  }
+
+  private Archive newArchive(Observation seen, BackupStore store) {
+    Position position = new Predecessors(store, table).next(context.deployment().get());
+    return Archive.start(seen.table(), context.clock().instant(), position);
+  }
+
   private Duration start(Observation seen, BackupStore store, String location) {
     SavedState.requireKeys(store);
     boolean retry = starting != null;
-    Archive archive =
-        starting != null ? starting : Archive.start(seen.table(), context.clock().instant());
+    Archive archive = starting != null ? starting : newArchive(seen, store);
     archive.publish(store);
     starting = archive;
     if (commit(
         seen.checkpoint(),
         seen.head().next(),
         new ArchiverState(archive, location, context.server(), null))) {
+      published = archive;
       LOG.info("Started the archive {} for point-in-time recovery", archive.folder());
     } else if (!retry) {
       // After a retry, the earlier commit may be the one that won.
@@ -177,6 +215,7 @@ final class Archiver implements TablePoller.Task {
     if (!commit(checkpoint, pass.nextChunk(), next)) {
       return INTERVAL;
     }
+    continued = next.archive().id();
     next.archive().publish(store);
     published = next.archive();
     if (rate > 0 && maxItems > 0) {

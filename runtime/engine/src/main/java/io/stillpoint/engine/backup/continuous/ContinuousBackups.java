@@ -4,6 +4,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backup.config.BackupStores;
 import io.stillpoint.engine.backup.config.StoreOwner;
 import io.stillpoint.engine.backup.files.ItemSource;
+import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -17,13 +18,13 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,8 @@ public final class ContinuousBackups implements AutoCloseable {
 
   private final BackupStores stores;
   private final TablePoller<Archiver> poller;
+  private final StoreOwner owner;
+  private final KnownTimelines timelines;
   private final EngineClock clock;
   private final Scheduler cleaner;
 
@@ -63,12 +66,16 @@ public final class ContinuousBackups implements AutoCloseable {
       BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
     this.stores = stores;
     clock = backends.clock();
+    owner = new StoreOwner(registry);
+    timelines = new KnownTimelines(backends, registry);
     ArchiverContext context =
         new ArchiverContext(
             logs,
             registry,
             stores,
-            new StoreOwner(registry)::require,
+            owner::require,
+            owner::assignDeployment,
+            timelines,
             UUID.randomUUID().toString(),
             clock);
     poller =
@@ -86,44 +93,63 @@ public final class ContinuousBackups implements AutoCloseable {
     poller.wake();
   }
 
-  /**
-   * Reads from the store the windows of all tables that have had a name, newest first. Blocks.
-   *
-   * @throws BackupException if the store fails or the newest manifest is damaged
-   */
-  public List<RecoveryWindow> windows(String account, String table) {
-    BackupStore store = stores.store();
-    List<RecoveryWindow> windows = new ArrayList<>();
-    for (String folder :
-        store.folders(Archive.tableFolder(account, table)).stream()
-            .sorted(Comparator.reverseOrder())
-            .toList()) {
-      try {
-        Archive.load(store, folder)
-            .flatMap(archive -> archive.window(clock.instant()))
-            .ifPresent(windows::add);
-      } catch (BackupException e) {
-        // A damaged archive must not block its successors. The cleaner logs it.
-        if (windows.isEmpty() || e.isRetryable()) {
-          throw e;
-        }
-      }
-    }
-    return windows;
+  public KnownTimelines timelines() {
+    return timelines;
+  }
+
+  /** Returns a resolver that knows this server's timelines, and those of some saved states. */
+  public Resolver resolver(List<SavedState> states) {
+    return new Resolver(timelines.abandoned(states), owner::deployment);
   }
 
   /**
-   * Reads all archives that have a complete base copy, by account, table and age. Blocks.
+   * Reads the archives of all tables that have had a name, which may be lost. Blocks.
+   *
+   * @throws BackupException if the store fails
+   */
+  public TableArchives archives(String account, String table) {
+    BackupStore store = stores.store();
+    List<SavedState> states =
+        SavedState.deployments(store).stream()
+            .flatMap(id -> SavedState.loadIntact(store, id).stream())
+            .toList();
+    return archives(account, table, states);
+  }
+
+  /** Like {@link #archives(String, String)}, for a table that this server can reach. */
+  public TableArchives archives(TableDefinition existing) {
+    return archives(existing.account(), existing.name(), List.of()).withoutDisabled(existing);
+  }
+
+  private TableArchives archives(String account, String table, List<SavedState> states) {
+    return new TableArchives(
+        Listing.archives(stores.store(), account, table),
+        resolver(states),
+        growingFolders(),
+        clock.instant());
+  }
+
+  /**
+   * Returns the window in which an existing table has its latest restorable time. Blocks.
+   *
+   * @throws BackupException if the store fails, or as {@link TableArchives} describes
+   */
+  public Optional<RecoveryWindow> latest(TableDefinition existing) {
+    return archives(existing).ofTable(existing.id(), null);
+  }
+
+  /**
+   * Reads all archives that have a complete base copy, by account, table and position. Blocks.
    *
    * @throws BackupException if the store fails
    */
   public List<Stored> list() {
-    return listBelow(Archive.ROOT, 3);
+    return describe(Listing.archives(stores.store()));
   }
 
   /** Like {@link #list()}, but only for the tables that have had a name. */
   public List<Stored> list(String account, String table) {
-    return listBelow(Archive.tableFolder(account, table), 1);
+    return describe(Listing.archives(stores.store(), account, table));
   }
 
   /** Returns the folder of each table name that has archives. Blocks. */
@@ -131,22 +157,18 @@ public final class ContinuousBackups implements AutoCloseable {
     return stores.store().folders(Archive.ROOT, 2);
   }
 
-  private List<Stored> listBelow(String parent, int depth) {
-    BackupStore store = stores.store();
-    List<Stored> found = new ArrayList<>();
-    for (String folder : store.folders(parent, depth)) {
-      try {
-        Archive.load(store, folder)
-            .filter(archive -> archive.cycleAt(archive.latest()) >= 0)
-            .ifPresent(archive -> found.add(describe(archive)));
-      } catch (BackupException e) {
-        if (e.isRetryable()) {
-          throw e;
-        }
-        found.add(new Stored(folder, null, Throwables.message(e)));
-      }
-    }
-    return found;
+  private List<Stored> describe(Listing<Archive> listing) {
+    Stream<Stored> intact =
+        listing.sources().stream()
+            .filter(Archive::hasData)
+            .sorted(RestoreSource.ORDER)
+            .map(this::describe);
+    Stream<Stored> damaged =
+        listing.damaged().stream()
+            .map(each -> new Stored(each.folder(), null, Throwables.message(each.problem())));
+    return Stream.concat(intact, damaged)
+        .sorted(Comparator.comparing(archive -> RestoreSource.tableOf(archive.folder())))
+        .toList();
   }
 
   private Stored describe(Archive archive) {
@@ -179,12 +201,7 @@ public final class ContinuousBackups implements AutoCloseable {
   public Optional<RecoveryWindow> finish(TableDefinition table) {
     poller.wake();
     archiveNow(table);
-    return windows(table.account(), table.name()).stream()
-        .filter(
-            window ->
-                window.table().id().equals(table.id())
-                    && window.table().status() == TableStatus.DELETING)
-        .findFirst();
+    return latest(table).filter(window -> window.table().status() == TableStatus.DELETING);
   }
 
   /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
@@ -210,14 +227,16 @@ public final class ContinuousBackups implements AutoCloseable {
     return new Status(archiver.table(), Duration.between(latest, now), archiver.problem());
   }
 
+  private Set<String> growingFolders() {
+    return poller.status().stream()
+        .flatMap(status -> status.task().published().stream())
+        .map(Archive::folder)
+        .collect(Collectors.toSet());
+  }
+
   private void clean() {
     try {
-      Set<String> active =
-          poller.status().stream()
-              .flatMap(status -> status.task().published().stream())
-              .map(Archive::folder)
-              .collect(Collectors.toSet());
-      ArchiveCleaner.clean(stores.store(), active, clock.instant());
+      ArchiveCleaner.clean(stores.store(), growingFolders(), clock.instant());
     } catch (RuntimeException e) {
       LOG.warn("Cannot delete expired archives; will retry: {}", e.toString());
     }

@@ -27,6 +27,11 @@ record Cycle(long started, Instant ready, FileChain base, FileChain log) {
         new FileChain(started + "/log/", "", 0));
   }
 
+  /** Starts the next cycle. Its folder sorts after this one's, even if a clock was wrong. */
+  Cycle successor(Instant now) {
+    return start(Instant.ofEpochMilli(Math.max(now.toEpochMilli(), started + 1)));
+  }
+
   boolean isCopying() {
     return ready.equals(Instant.MAX);
   }

@@ -50,9 +50,15 @@ public record BackupInfo(
    * @param marker the kind and value of the database's snapshot marker; for a system backup, its
    *     time and archive
    * @param time the time of the snapshot, or the start of the logical copy
+   * @param position null for an export, a system backup, and a backup of an earlier version
    */
   public record Origin(
-      String backend, Consistency consistency, String marker, boolean keyOrdered, Instant time) {}
+      String backend,
+      Consistency consistency,
+      String marker,
+      boolean keyOrdered,
+      Instant time,
+      @Nullable Position position) {}
 
   public String id() {
     return arn.substring(arn.lastIndexOf('/') + 1);
@@ -86,6 +92,9 @@ public record BackupInfo(
   /** Writes the members into an open JSON object. */
   public JsonWriter write(JsonWriter out) {
     Origin origin = requireOrigin();
+    if (origin.position() != null) {
+      origin.position().write(out);
+    }
     return out.member("arn", arn)
         .member("name", name)
         .member("schedule", schedule)
@@ -107,7 +116,8 @@ public record BackupInfo(
             Consistency.valueOf(in.text("consistency")),
             in.text("marker"),
             in.flag("keyOrdered"),
-            in.time("time"));
+            in.time("time"),
+            Position.read(in));
     return new BackupInfo(
         in.text("arn"),
         in.text("name"),

@@ -26,13 +26,16 @@ import org.jspecify.annotations.Nullable;
  * @param time the tables and keys were read after this time
  * @param keys the stored rows of the active access keys, by name; their secrets are encrypted
  * @param revoked the IDs of all revoked keys
+ * @param abandonedTimelines the IDs of the timelines that its instances have left for another
+ *     branch
  */
 public record SavedState(
     String deployment,
     Instant time,
     List<Table> tables,
     Map<String, String> keys,
-    Set<String> revoked) {
+    Set<String> revoked,
+    Set<String> abandonedTimelines) {
   private static final String ROOT = "deployments/";
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 1;
@@ -108,7 +111,20 @@ public record SavedState(
         in.children("tables").stream().map(SavedState::readTable).toList(),
         keys.object().members().keySet().stream()
             .collect(Collectors.toMap(name -> name, keys::text)),
-        in.children("revoked").stream().map(key -> key.text("id")).collect(Collectors.toSet()));
+        readIds(in, "revoked"),
+        in.object().get("abandonedTimelines") == null
+            ? Set.of()
+            : readIds(in, "abandonedTimelines"));
+  }
+
+  private static Set<String> readIds(JsonFields in, String name) {
+    return in.children(name).stream().map(each -> each.text("id")).collect(Collectors.toSet());
+  }
+
+  private static void writeIds(JsonWriter out, String name, Set<String> ids) {
+    out.name(name).array();
+    new TreeSet<>(ids).forEach(id -> out.object().member("id", id).endObject());
+    out.endArray();
   }
 
   private static Table readTable(JsonFields in) {
@@ -137,9 +153,10 @@ public record SavedState(
   private Bytes encode(Instant at) {
     JsonWriter out = new JsonWriter().object().member("time", at.toString()).name("keys").object();
     new TreeMap<>(keys).forEach(out::member);
-    out.endObject().name("revoked").array();
-    new TreeSet<>(revoked).forEach(id -> out.object().member("id", id).endObject());
-    out.endArray().name("tables").array();
+    out.endObject();
+    writeIds(out, "revoked", revoked);
+    writeIds(out, "abandonedTimelines", abandonedTimelines);
+    out.name("tables").array();
     for (Table table : tables) {
       TableDefinition definition = table.definition();
       out.object()

@@ -163,16 +163,23 @@ public final class BackupOperations {
     RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
     return Call.control(
         List.of(request.source(), request.target().table()),
-        (deadline, memory) -> describeRestored(restore(caller.account(), request, null, deadline)));
+        (deadline, memory) ->
+            describeRestored(restore(caller.account(), request, null, null, deadline)));
   }
 
-  /** Starts a point-in-time restore. A null instance selects the configured placement. */
+  /**
+   * Starts a point-in-time restore.
+   *
+   * @param archive the ID of the archive that an operator has chosen, or null
+   * @param instance null for the configured placement
+   */
   public BackupJob restore(
       String account,
       RestoreTableToPointInTime request,
+      @Nullable String archive,
       @Nullable String instance,
       Deadline deadline) {
-    RecoveryWindow window = continuous.forRestore(account, request, deadline);
+    RecoveryWindow window = continuous.forRestore(account, request, archive, deadline);
     Instant time = Objects.requireNonNullElse(request.time(), window.latest());
     String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
     BackupJob job =

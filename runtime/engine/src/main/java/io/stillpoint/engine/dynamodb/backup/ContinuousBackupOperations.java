@@ -3,8 +3,10 @@ package io.stillpoint.engine.dynamodb.backup;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.continuous.RecoveryWindow;
+import io.stillpoint.engine.backup.continuous.TableArchives;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Call;
@@ -26,8 +28,6 @@ import io.stillpoint.protocol.model.UpdateContinuousBackups;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,9 +131,9 @@ final class ContinuousBackupOperations {
   private Optional<RecoveryWindow> awaitWindow(TableDefinition table, Deadline until) {
     try {
       while (true) {
-        List<RecoveryWindow> windows = windowsOf(table);
-        if (!windows.isEmpty() || until.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
-          return windows.stream().findFirst();
+        Optional<RecoveryWindow> window = latest(table);
+        if (window.isPresent() || until.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
+          return window;
         }
       }
     } catch (BackupException e) {
@@ -149,7 +149,7 @@ final class ContinuousBackupOperations {
   void requireStore(TableDefinition table) {
     try {
       if (ChangeLogSettings.of(table).hasRecovery()) {
-        windowsOf(table);
+        latest(table);
       }
     } catch (BackupException e) {
       throw new ServiceException(
@@ -162,97 +162,103 @@ final class ContinuousBackupOperations {
     }
   }
 
-  private <T> T callStore(Deadline until, Supplier<T> call) {
+  private <T> T callStore(Supplier<T> call) {
     return service
         .storeCalls()
-        .call(until, call)
+        .call(Deadline.after(STORE_TIMEOUT), call)
         .orElseThrow(
             () -> new BackupException("The backup store did not respond in time.", true, null));
   }
 
-  private List<RecoveryWindow> windows(String account, String table) {
-    return callStore(
-        Deadline.after(STORE_TIMEOUT), () -> service.continuous().windows(account, table));
-  }
-
-  private List<RecoveryWindow> windowsOf(TableDefinition table) {
-    return ownWindows(windows(table.account(), table.name()), table);
-  }
-
-  private static List<RecoveryWindow> ownWindows(
-      List<RecoveryWindow> windows, TableDefinition table) {
-    return windows.stream()
-        .filter(window -> window.table().id().equals(table.id()) && !wasDisabled(window, table))
-        .toList();
-  }
-
-  private static boolean wasDisabled(RecoveryWindow window, TableDefinition current) {
-    return window.table().id().equals(current.id())
-        && ChangeLogSettings.of(window.table()).recoveryId()
-            != ChangeLogSettings.of(current).recoveryId();
+  private Optional<RecoveryWindow> latest(TableDefinition table) {
+    return callStore(() -> service.continuous().latest(table));
   }
 
   /** Returns the window from which an existing table is exported. */
   RecoveryWindow forExport(TableDefinition table, Instant time) {
-    return select(windowsOf(table), table.name(), time, ErrorType.INVALID_EXPORT_TIME);
+    TableArchives archives = callStore(() -> service.continuous().archives(table));
+    List<RecoveryWindow> own =
+        archives.windows().stream()
+            .filter(window -> window.table().id().equals(table.id()))
+            .toList();
+    return archives
+        .ofTable(table.id(), time)
+        .orElseThrow(() -> notRestorable(own, table.name(), time, ErrorType.INVALID_EXPORT_TIME));
   }
 
   /**
    * Returns the window for a restore. Earlier tables with the source's name count, and the source
    * need not exist or be available.
+   *
+   * @param archive the ID of the archive that an operator has chosen, or null
    */
-  RecoveryWindow forRestore(String account, RestoreTableToPointInTime request, Deadline deadline) {
-    TableRef ref = request.source();
-    List<RecoveryWindow> windows = new ArrayList<>();
-    if (ref.belongsTo(account)) {
-      windows.addAll(windows(account, ref.name()));
-    }
-    TableDefinition current;
-    try {
-      current = find(account, ref, deadline);
-    } catch (ServiceException | StorageException e) {
-      if (windows.isEmpty()) {
-        throw e;
-      }
-      return select(windows, ref.name(), request.time(), ErrorType.INVALID_RESTORE_TIME);
-    }
-    windows.removeIf(window -> wasDisabled(window, current));
-    // A namesake can be newer if another deployment uses the store, as in a recovery drill.
-    windows.sort(Comparator.comparing(window -> !window.table().id().equals(current.id())));
-    if (request.time() == null && !windows.isEmpty() && ownWindows(windows, current).isEmpty()) {
-      throw new ServiceException(
-          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
-          "Table '"
-              + ref.name()
-              + "' has no restorable time. To restore an earlier table with that name, choose a RestoreDateTime: "
-              + ranges(windows));
-    }
-    return select(windows, ref.name(), request.time(), ErrorType.INVALID_RESTORE_TIME);
+  RecoveryWindow forRestore(
+      String account,
+      RestoreTableToPointInTime request,
+      @Nullable String archive,
+      Deadline deadline) {
+    TableArchives archives = archivesOf(account, request.source(), deadline);
+    String name = request.source().name();
+    Instant time = request.time();
+    Optional<RecoveryWindow> window =
+        archive != null
+            ? archives.ofArchive(archive, time)
+            : select(archives, service.findRegistered(account, name, deadline).orElse(null), time);
+    return window.orElseThrow(
+        () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
   }
 
-  private static RecoveryWindow select(
+  /** While a table has the name, only an explicit time can refer to an earlier one. */
+  private static Optional<RecoveryWindow> select(
+      TableArchives archives, @Nullable TableId registered, @Nullable Instant time) {
+    if (registered == null) {
+      return archives.ofLastTable(time);
+    }
+    Optional<RecoveryWindow> own = archives.ofTable(registered, time);
+    return own.isPresent() || time == null ? own : archives.ofLastTable(time);
+  }
+
+  private TableArchives archivesOf(String account, TableRef ref, Deadline deadline) {
+    if (!ref.belongsTo(account)) {
+      throw notFound(ref);
+    }
+    TableArchives archives = callStore(() -> service.continuous().archives(account, ref.name()));
+    try {
+      return archives.withoutDisabled(find(account, ref, deadline));
+    } catch (ServiceException | StorageException e) {
+      if (archives.isEmpty()) {
+        throw e;
+      }
+      return archives;
+    }
+  }
+
+  private static ServiceException notRestorable(
       List<RecoveryWindow> windows, String table, @Nullable Instant time, ErrorType invalidTime) {
     if (windows.isEmpty()) {
-      throw new ServiceException(
+      return new ServiceException(
           ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
           "Point in time recovery is not enabled for table '"
               + table
               + "', or its first base copy is not complete");
     }
-
-    return windows.stream()
-        .filter(window -> time == null || window.contains(time))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new ServiceException(
-                    invalidTime,
-                    "Table '"
-                        + table
-                        + "' cannot be read as of "
-                        + time
-                        + ". Restorable times: "
-                        + ranges(windows)));
+    if (time == null) {
+      return new ServiceException(
+          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
+          "Table '"
+              + table
+              + "' has no restorable time. To restore an earlier table with that name, or an earlier"
+              + " history, choose a RestoreDateTime: "
+              + ranges(windows));
+    }
+    return new ServiceException(
+        invalidTime,
+        "Table '"
+            + table
+            + "' cannot be read as of "
+            + time
+            + ". Restorable times: "
+            + ranges(windows));
   }
 
   private static String ranges(List<RecoveryWindow> windows) {
@@ -265,9 +271,11 @@ final class ContinuousBackupOperations {
     try {
       return tables.find(account, ref, deadline).definition();
     } catch (ServiceException e) {
-      throw e.type() == ErrorType.RESOURCE_NOT_FOUND
-          ? new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name())
-          : e;
+      throw e.type() == ErrorType.RESOURCE_NOT_FOUND ? notFound(ref) : e;
     }
+  }
+
+  private static ServiceException notFound(TableRef ref) {
+    return new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name());
   }
 }
