@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangedKeys {
   private final TableData copy;
   private final ItemTransfer transfer;
-  private final Checkpoint state;
+  private final Checkpoint checkpoint;
 
   /** Where the pass over the stored keys continues, or null between passes. */
   private @Nullable EntryKey from;
@@ -30,10 +30,10 @@ final class ChangedKeys {
   private Instant passCovers = Instant.EPOCH;
   private boolean storedDuringPass;
 
-  ChangedKeys(TableData copy, ItemTransfer transfer, Checkpoint state) {
+  ChangedKeys(TableData copy, ItemTransfer transfer, Checkpoint checkpoint) {
     this.copy = copy;
     this.transfer = transfer;
-    this.state = state;
+    this.checkpoint = checkpoint;
   }
 
   /** Applies distinct keys, and stores those that time or the source's failure leaves over. */
@@ -41,7 +41,7 @@ final class ChangedKeys {
     int done = 0;
     try {
       // The first copy could overwrite a newer version, if it loads from an export.
-      while (state.phase != Checkpoint.Phase.COPYING && done < keys.size() && !until.hasPassed()) {
+      while (checkpoint.firstCopy() == null && done < keys.size() && !until.hasPassed()) {
         int end = Math.min(keys.size(), done + transfer.readLimit());
         apply(keys.subList(done, end));
         done = end;
@@ -64,7 +64,7 @@ final class ChangedKeys {
       batch.forEach(key -> loader.set(key, new Entry(key, writeId, Bytes.EMPTY)));
       batches.run(batch.size(), loader::flush);
       done += batch.size();
-      state.dirty = true;
+      checkpoint.recordDirtyKeys(true);
       storedDuringPass = true;
     }
   }
@@ -75,7 +75,7 @@ final class ChangedKeys {
    * @param readTo the time up to which the stream's keys have been added
    */
   void drain(Instant readTo, Deadline until) {
-    while (state.dirty && !until.hasPassed()) {
+    while (checkpoint.backlog().dirty() && !until.hasPassed()) {
       int limit = transfer.allowed(transfer.readLimit());
       if (limit == 0) {
         return;
@@ -89,12 +89,12 @@ final class ChangedKeys {
       copy.deleteUnchanged(Spaces.DIRTY, page.entries());
       from = Cursor.START.after(page).from();
       if (from == null) {
-        state.advanceTo(passCovers);
-        state.dirty = storedDuringPass;
+        checkpoint.advanceTo(passCovers);
+        checkpoint.recordDirtyKeys(storedDuringPass);
       }
     }
-    if (!state.dirty) {
-      state.advanceTo(readTo);
+    if (!checkpoint.backlog().dirty()) {
+      checkpoint.advanceTo(readTo);
     }
   }
 }

@@ -8,111 +8,104 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.engine.migration.MigrationState.CatchingUp;
+import io.stillpoint.engine.migration.MigrationState.Comparing;
+import io.stillpoint.engine.migration.MigrationState.Copying;
+import io.stillpoint.engine.migration.MigrationState.Draining;
+import io.stillpoint.engine.migration.MigrationState.FinishRequest;
+import io.stillpoint.engine.migration.MigrationState.Following;
+import io.stillpoint.engine.migration.MigrationState.Stopped;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableMigration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a migration and the operator's pending commands. It is an entry of the copy, so
- * the revision fence guards it, and a restored database rewinds it together with the items. Not
- * thread-safe.
+ * The state of a migration, its transitions, and the position in the source's stream. It is an
+ * entry of the copy, so the revision fence guards it, and a restored database rewinds it together
+ * with the items. A transition that the state does not allow throws {@code IllegalStateException}.
+ * Not thread-safe.
  */
 final class Checkpoint {
-  /** The position of a segment that has been scanned to its end. */
-  static final String DONE = "done";
-
   private static final EntryKey KEY = new EntryKey(Bytes.utf8("migration"), Bytes.EMPTY);
 
-  enum Phase {
-    COPYING,
-    CATCHING_UP,
-    FOLLOWING
+  /**
+   * What the source last said about its table.
+   *
+   * @param tableId distinguishes the source from a later table with its name
+   * @param items the source's estimate
+   * @param time when it was asked or, once the migration is finished, when that happened
+   */
+  record Listing(String tableId, long items, Instant time) {}
+
+  /** The stream that is followed. {@link StreamFollower} advances its shards in place. */
+  record StreamPosition(String arn, List<Shard> shards) {}
+
+  /**
+   * How much of the stream has been applied.
+   *
+   * @param synced the copy has every change before this time; null until it has first caught up
+   * @param dirty whether stored keys wait to be read again
+   */
+  record Backlog(@Nullable Instant synced, boolean dirty) {}
+
+  /** The result of the last complete pass over the source: the first copy, or a comparison. */
+  record Pass(long items, long differences) {}
+
+  /**
+   * Text for the operator, on which nothing depends.
+   *
+   * @param source the source's endpoint and table
+   * @param problem why the migration waits, fails or has stopped, or empty
+   * @param notes the outcome of the last attempt to finish
+   */
+  record Messages(String source, String problem, List<String> notes) {}
+
+  private MigrationState state;
+  private @Nullable Listing listing;
+  private @Nullable StreamPosition stream;
+  private Backlog backlog;
+  private Pass lastPass;
+  private @Nullable Instant compared;
+  private Messages messages;
+
+  Checkpoint(
+      MigrationState state,
+      @Nullable Listing listing,
+      @Nullable StreamPosition stream,
+      Backlog backlog,
+      Pass lastPass,
+      @Nullable Instant compared,
+      Messages messages) {
+    this.state = state;
+    this.listing = listing;
+    this.stream = stream;
+    this.backlog = backlog;
+    this.lastPass = lastPass;
+    this.compared = compared;
+    this.messages = messages;
   }
 
-  Phase phase = Phase.COPYING;
-  boolean stopped;
-  String problem = "";
-  List<String> notes = List.of();
-
-  /** The source's endpoint and name, for display. */
-  String source = "";
-
-  /** Distinguishes the source from a later table with its name. Empty until the first step. */
-  String sourceId = "";
-
-  /** The stream that is followed, or empty if the current one is to be adopted. */
-  String streamArn = "";
-
-  final List<Shard> shards = new ArrayList<>();
-  Instant listed = Instant.EPOCH;
-
-  /** The copy has every change before this time. */
-  Instant synced = Instant.EPOCH;
-
-  /** Whether stored keys wait to be read again. */
-  boolean dirty;
-
-  /** The last key of each segment in the current scan, as JSON; empty at the start. */
-  final String[] segments = new String[SourceTable.SEGMENTS];
-
-  SourceCursor.Checkpoint export = SourceCursor.Checkpoint.START;
-  Instant scanStarted = Instant.EPOCH;
-  long scanned;
-  long total;
-
-  boolean comparing;
-
-  /** Where the search for items that only the copy has resumes, or null before it has begun. */
-  @Nullable EntryKey extrasFrom;
-
-  long differences;
-
-  /** When a comparison ended, or the epoch if none has since the last gap. */
-  Instant compared = Instant.EPOCH;
-
-  /** How long the source must be quiet before the copy becomes writable; 0 unless finishing. */
-  long quietSeconds;
-
-  Instant finishExpires = Instant.EPOCH;
-
-  Checkpoint() {
-    Arrays.fill(segments, "");
-  }
-
-  /** Returns the state that operators see. */
-  String describe() {
-    if (stopped || quietSeconds > 0) {
-      return stopped ? "STOPPED" : "FINISHING";
+  /** Decodes a table's entry. Without one, the migration is at its start. */
+  static Checkpoint of(TableDefinition table, @Nullable Entry entry) {
+    if (entry != null) {
+      return CheckpointFormat.decode(entry.value());
     }
-    return comparing && phase != Phase.COPYING ? "COMPARING" : phase.name();
-  }
-
-  void beginScan(Instant now) {
-    Arrays.fill(segments, "");
-    scanStarted = now;
-    scanned = 0;
-  }
-
-  /** Starts a comparison from the beginning, or as soon as the first copy is complete. */
-  void beginComparison(Instant now) {
-    if (phase != Phase.COPYING) {
-      beginScan(now);
-    }
-    comparing = true;
-    extrasFrom = null;
-    differences = 0;
-  }
-
-  /** Records that the stream is applied up to a time, which says nothing while a gap is open. */
-  void advanceTo(Instant time) {
-    if ((phase == Phase.FOLLOWING || !comparing) && time.isAfter(synced)) {
-      synced = time;
-    }
+    String source =
+        table
+            .setting(TableMigration.SETTING)
+            .map(migration -> migration.endpoint() + "/" + migration.table())
+            .orElse("");
+    return new Checkpoint(
+        new Copying(ScanProgress.startingAt(table.created()), SourceCursor.Checkpoint.START, false),
+        null,
+        null,
+        new Backlog(null, false),
+        new Pass(0, 0),
+        null,
+        new Messages(source, "", List.of()));
   }
 
   /** Reads a table's checkpoint entry, or returns null if it has none. */
@@ -124,7 +117,7 @@ final class Checkpoint {
 
   /** Stores this checkpoint, or returns false if the entry has changed since it was read. */
   boolean replace(TableData copy, @Nullable Entry read) {
-    Bytes value = encode();
+    Bytes value = CheckpointFormat.encode(this);
     return (read != null && read.value().equals(value))
         || copy.commit(
             List.of(
@@ -136,57 +129,190 @@ final class Checkpoint {
                     value)));
   }
 
-  Bytes encode() {
-    JsonWriter out = new JsonWriter().object().member("phase", phase.name());
-    out.member("stopped", stopped).member("problem", problem).member("source", source);
-    out.member("notes", String.join("\n", notes)).member("sourceId", sourceId);
-    out.member("streamArn", streamArn).member("listed", listed.toString());
-    out.member("synced", synced.toString()).member("dirty", dirty);
-    out.member("segments", String.join("\n", segments)).member("parts", export.parts());
-    out.member("offset", export.offset()).member("scanStarted", scanStarted.toString());
-    out.member("scanned", scanned).member("total", total).member("comparing", comparing);
-    out.member("extrasFrom", extrasFrom == null ? null : extrasFrom.joined().hex());
-    out.member("differences", differences).member("compared", compared.toString());
-    out.member("quietSeconds", quietSeconds).member("finishExpires", finishExpires.toString());
-    out.name("shards").array();
-    shards.forEach(shard -> shard.encode(out));
-    return out.endArray().endObject().toBytes();
+  MigrationState state() {
+    return state;
   }
 
-  /** Decodes an entry. Without one, the migration is at its start. */
-  static Checkpoint of(@Nullable Entry entry) {
-    Checkpoint state = new Checkpoint();
-    if (entry == null) {
-      return state;
+  /** Returns null before the source has first been contacted. */
+  @Nullable Listing listing() {
+    return listing;
+  }
+
+  /** Returns null if the source's current stream is yet to be adopted. */
+  @Nullable StreamPosition stream() {
+    return stream;
+  }
+
+  Backlog backlog() {
+    return backlog;
+  }
+
+  Pass lastPass() {
+    return lastPass;
+  }
+
+  /** Returns when a comparison last ended, or null if none has since the last gap. */
+  @Nullable Instant compared() {
+    return compared;
+  }
+
+  Messages messages() {
+    return messages;
+  }
+
+  /** Returns the first copy, even if it has stopped, or null once it is complete. */
+  @Nullable Copying firstCopy() {
+    if (state instanceof Stopped stopped) {
+      return stopped.unfinished();
     }
-    JsonFields json = JsonFields.parse(entry.value());
-    state.phase = Phase.valueOf(json.text("phase"));
-    state.stopped = json.flag("stopped");
-    state.problem = json.text("problem");
-    state.notes = json.text("notes").lines().toList();
-    state.source = json.text("source");
-    state.sourceId = json.text("sourceId");
-    state.streamArn = json.text("streamArn");
-    json.children("shards").forEach(shard -> state.shards.add(Shard.decode(shard)));
-    state.listed = json.time("listed");
-    state.synced = json.time("synced");
-    state.dirty = json.flag("dirty");
-    System.arraycopy(
-        json.text("segments").split("\n", -1), 0, state.segments, 0, SourceTable.SEGMENTS);
-    state.scanStarted = json.time("scanStarted");
-    state.scanned = json.number("scanned");
-    state.export =
-        new SourceCursor.Checkpoint(
-            (int) json.number("parts"), json.number("offset"), state.scanned, 0);
-    state.total = json.number("total");
-    state.comparing = json.flag("comparing");
-    String from = SourceTable.text(json, "extrasFrom");
-    state.extrasFrom =
-        from.isEmpty() ? null : EntryKey.split(Bytes.wrap(HexFormat.of().parseHex(from)));
-    state.differences = json.number("differences");
-    state.compared = json.time("compared");
-    state.quietSeconds = json.number("quietSeconds");
-    state.finishExpires = json.time("finishExpires");
-    return state;
+    return state instanceof Copying copying ? copying : null;
+  }
+
+  /** Returns the running comparison, or null. */
+  @Nullable ComparisonProgress comparison() {
+    return state instanceof Comparing comparing ? comparing.comparison() : null;
+  }
+
+  /** Returns the scan of the first copy or of the running comparison, or null. */
+  @Nullable ScanProgress scan() {
+    Copying copying = firstCopy();
+    if (copying != null) {
+      return copying.scan();
+    }
+    ComparisonProgress comparison = comparison();
+    return comparison == null ? null : comparison.scan();
+  }
+
+  /** Returns the items of the running pass, or else of the last one. */
+  long scanned() {
+    ScanProgress scan = scan();
+    return scan == null ? lastPass.items() : scan.items();
+  }
+
+  /** Returns the repairs of the running comparison, or else of the last pass. */
+  long differences() {
+    ComparisonProgress comparison = comparison();
+    return comparison == null ? lastPass.differences() : comparison.differences();
+  }
+
+  void recordListing(Listing table, StreamPosition position) {
+    listing = table;
+    stream = position;
+  }
+
+  void recordDirtyKeys(boolean dirty) {
+    backlog = new Backlog(backlog.synced(), dirty);
+  }
+
+  /** Records that the stream is applied up to a time, which says nothing while a gap is open. */
+  void advanceTo(Instant time) {
+    boolean gap = state instanceof Comparing comparing && !comparing.caughtUp();
+    if (!gap && (backlog.synced() == null || time.isAfter(backlog.synced()))) {
+      backlog = new Backlog(time, backlog.dirty());
+    }
+  }
+
+  void reportProblem(String problem) {
+    messages = new Messages(messages.source(), problem, messages.notes());
+  }
+
+  private void note(List<String> notes) {
+    messages = new Messages(messages.source(), messages.problem(), List.copyOf(notes));
+  }
+
+  /** Records how much of the export has been loaded. */
+  void advanceExport(SourceCursor.Checkpoint position) {
+    Copying copying = require(Copying.class);
+    ScanProgress scan = copying.scan();
+    state =
+        new Copying(
+            new ScanProgress(scan.started(), position.items(), scan.openSegments()),
+            position,
+            copying.comparesNext());
+  }
+
+  void completeCopy(Instant now) {
+    Copying copying = require(Copying.class);
+    lastPass = new Pass(copying.scan().items(), 0);
+    state =
+        copying.comparesNext()
+            ? new Comparing(ComparisonProgress.startingAt(now), false)
+            : new CatchingUp();
+  }
+
+  void completeCatchUp() {
+    require(CatchingUp.class);
+    state = new Following();
+  }
+
+  /** Starts a comparison, now or after the first copy, unless the migration is busy otherwise. */
+  void requestComparison(Instant now) {
+    if (state instanceof Copying copying) {
+      state = new Copying(copying.scan(), copying.export(), true);
+    } else if (state instanceof CatchingUp || state instanceof Following) {
+      state = new Comparing(ComparisonProgress.startingAt(now), state instanceof Following);
+    }
+  }
+
+  void completeComparison(Instant now) {
+    Comparing comparing = require(Comparing.class);
+    lastPass = new Pass(scanned(), differences());
+    compared = now;
+    state = comparing.caughtUp() ? new Following() : new CatchingUp();
+  }
+
+  /** Returns whether {@link #requestFinish} is allowed. */
+  boolean canFinish() {
+    return state instanceof Following || state instanceof Draining;
+  }
+
+  /** Begins to finish, in place of any earlier request. */
+  void requestFinish(FinishRequest request) {
+    if (!canFinish()) {
+      throw new IllegalStateException("Cannot finish while " + state.label());
+    }
+    state = new Draining(request);
+    note(List.of());
+  }
+
+  void refuseToFinish(String reason) {
+    require(Draining.class);
+    state = new Following();
+    note(List.of(("The last migration:finish was refused. " + reason).strip()));
+  }
+
+  /**
+   * Records the outcome just before the copy becomes writable. The state stays, because only the
+   * table's definition says whether the migration is finished.
+   */
+  void recordFinish(List<String> notes, Instant now) {
+    if (listing != null) {
+      listing = new Listing(listing.tableId(), listing.items(), now);
+    }
+    note(notes);
+  }
+
+  /** Stops at a gap, from any state. */
+  void stop(String problem) {
+    state = new Stopped(firstCopy());
+    compared = null;
+    reportProblem(problem);
+  }
+
+  /** Adopts the source's current stream, from any state. A comparison closes the gap. */
+  void resynchronize(Instant now) {
+    Copying copying = firstCopy();
+    state = copying == null ? new CatchingUp() : copying;
+    stream = null;
+    compared = null;
+    reportProblem("");
+    requestComparison(now);
+  }
+
+  private <S extends MigrationState> S require(Class<S> expected) {
+    if (!expected.isInstance(state)) {
+      throw new IllegalStateException("Expected " + expected.getSimpleName() + ", not " + state);
+    }
+    return expected.cast(state);
   }
 }

@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +31,6 @@ final class ItemTransfer {
   private final SourceTable source;
   private final TableData copy;
   private final KeySchema schema;
-  private final Checkpoint state;
   private final BatchSizer loads;
 
   /** The items that the rate allows to be read now, which are at most those of one second. */
@@ -44,11 +41,10 @@ final class ItemTransfer {
   /** Adapts to the size of the items, to keep a response small. */
   private volatile int keysPerRead = 10;
 
-  ItemTransfer(MigrationContext context, SourceTable source, TableData copy, Checkpoint state) {
+  ItemTransfer(MigrationContext context, SourceTable source, TableData copy) {
     this.context = context;
     this.source = source;
     this.copy = copy;
-    this.state = state;
     schema = copy.copy().definition().key();
     loads = copy.batchSizer("load migrated", MAX_ITEMS_PER_SCAN);
     allowanceNanos = context.backends().clock().nanoTime();
@@ -72,31 +68,25 @@ final class ItemTransfer {
   }
 
   /** Continues the scan of all segments, and returns whether it is complete. */
-  boolean scan(Deadline until, Consumer<Map<EntryKey, @Nullable Entry>> onPage) {
-    List<Integer> open =
-        IntStream.range(0, SourceTable.SEGMENTS)
-            .filter(segment -> !state.segments[segment].equals(Checkpoint.DONE))
-            .boxed()
-            .toList();
+  boolean scan(
+      ScanProgress progress, Deadline until, Consumer<Map<EntryKey, @Nullable Entry>> onPage) {
     MigrationContext.inParallel(
         context.pages(),
-        open,
-        segment -> {
+        progress.openSegments(),
+        first -> {
+          ScanProgress.Segment segment = first;
           for (int limit = allowed(loads.size()); limit > 0; limit = allowed(loads.size())) {
             SourceTable.ScanPage page =
-                source.scan(schema, segment, state.segments[segment], limit);
+                source.scan(schema, segment.number(), segment.after(), limit);
             spend(page.items().size());
             onPage.accept(page.items());
-            synchronized (state) {
-              state.scanned += page.items().size();
-              state.segments[segment] = page.next().isEmpty() ? Checkpoint.DONE : page.next();
-            }
-            if (page.next().isEmpty() || until.hasPassed()) {
+            segment = progress.advance(segment, page);
+            if (segment == null || until.hasPassed()) {
               return;
             }
           }
         });
-    return Stream.of(state.segments).allMatch(Checkpoint.DONE::equals);
+    return progress.openSegments().isEmpty();
   }
 
   /** Returns the most keys to pass to {@link #read}. */

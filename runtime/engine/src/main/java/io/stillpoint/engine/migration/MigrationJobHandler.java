@@ -5,11 +5,11 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,11 +54,11 @@ final class MigrationJobHandler implements JobHandler {
     Entry stored = Checkpoint.read(copy);
     if (worker == null || stored == null || !stored.value().equals(saved)) {
       close();
-      worker = new MigrationWorker(context, copy, Checkpoint.of(stored));
+      worker = new MigrationWorker(context, copy, Checkpoint.of(copy.copy().definition(), stored));
     }
     Step next = advance(worker);
-    saved = worker.state.encode();
-    if (worker.state.replace(copy, stored) && worker.writable != null) {
+    saved = CheckpointFormat.encode(worker.checkpoint);
+    if (worker.checkpoint.replace(copy, stored) && worker.writable != null) {
       context.alter(copy.copy(), worker.writable);
       LOG.info("The migration of '{}' is finished, and the table is writable", target.name());
       close();
@@ -73,8 +73,9 @@ final class MigrationJobHandler implements JobHandler {
     if (table == null) {
       return new Step.Done(Bytes.EMPTY);
     } else if (!table.definition().isMigrating()) {
-      Checkpoint last = Checkpoint.of(Checkpoint.read(new TableData(context.backends(), table)));
-      return last.listed.plus(RETENTION).isBefore(context.now())
+      Entry stored = Checkpoint.read(new TableData(context.backends(), table));
+      Checkpoint.Listing last = Checkpoint.of(table.definition(), stored).listing();
+      return last == null || last.time().plus(RETENTION).isBefore(context.now())
           ? new Step.Done(Bytes.EMPTY)
           : new Step.Queued(BACKOFF.maximum());
     } else if (table.definition().status() == TableStatus.CREATING) {
@@ -85,32 +86,33 @@ final class MigrationJobHandler implements JobHandler {
   }
 
   private Step advance(MigrationWorker current) {
-    Checkpoint state = current.state;
-    long scanned = state.scanned;
+    Checkpoint checkpoint = current.checkpoint;
+    long scanned = checkpoint.scanned();
     try {
       Duration delay = current.step();
       failures = 0;
-      boolean copying = state.phase == Checkpoint.Phase.COPYING && state.problem.isEmpty();
-      return copying && delay.isZero() ? new Step.More(position(state)) : new Step.Queued(delay);
+      boolean copying = checkpoint.state() instanceof Copying && problem().isEmpty();
+      return copying && delay.isZero()
+          ? new Step.More(position(checkpoint))
+          : new Step.Queued(delay);
     } catch (SourceException e) {
-      state.problem = Throwables.message(e);
       if (e.isFatal()) {
-        LOG.warn("The migration of '{}' has stopped. {}", target.name(), state.problem);
-        state.stopped = true;
-        state.quietSeconds = 0;
-        state.compared = Instant.EPOCH;
+        LOG.warn("The migration of '{}' has stopped. {}", target.name(), e.getMessage());
+        checkpoint.stop(Throwables.message(e));
+      } else {
+        checkpoint.reportProblem(Throwables.message(e));
       }
-      failures = state.scanned == scanned ? failures + 1 : 1;
+      failures = checkpoint.scanned() == scanned ? failures + 1 : 1;
       if (BACKOFF.delay(failures).equals(BACKOFF.maximum())) {
         // Other jobs may need the slot while the source is failing.
         current.close();
       }
-      return new Step.Blocked(position(state), BACKOFF.delay(failures));
+      return new Step.Blocked(position(checkpoint), BACKOFF.delay(failures));
     }
   }
 
-  private static Bytes position(Checkpoint state) {
-    return Bytes.utf8(state.scanned + " " + state.synced);
+  private static Bytes position(Checkpoint checkpoint) {
+    return Bytes.utf8(checkpoint.scanned() + " " + checkpoint.backlog().synced());
   }
 
   @Override
@@ -120,7 +122,7 @@ final class MigrationJobHandler implements JobHandler {
 
   @Override
   public String problem() {
-    return worker == null ? "" : worker.state.problem;
+    return worker == null ? "" : worker.checkpoint.messages().problem();
   }
 
   @Override

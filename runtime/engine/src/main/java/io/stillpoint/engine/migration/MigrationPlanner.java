@@ -140,7 +140,7 @@ record MigrationPlanner(MigrationContext context, Request request) {
   private void checkStream(SourceTable source, SourceSettings settings) {
     String arn = source.requireStream(settings.description);
     Map<String, JsonFields> shards = new LinkedHashMap<>();
-    Instant created = new StreamFollower(context, source, new Checkpoint()).listShards(arn, shards);
+    Instant created = StreamFollower.listShards(source, arn, shards);
     shards.keySet().stream()
         .reduce((earlier, later) -> later)
         .ifPresent(
@@ -173,7 +173,7 @@ record MigrationPlanner(MigrationContext context, Request request) {
         source.scan(
             schema,
             0,
-            "",
+            null,
             request.rate() == 0 ? SAMPLE_ITEMS : (int) Math.min(SAMPLE_ITEMS, request.rate()));
     double seconds = (context.backends().clock().nanoTime() - start) / 1e9;
     SpaceSize sample =

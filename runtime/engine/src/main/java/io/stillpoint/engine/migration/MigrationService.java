@@ -1,6 +1,7 @@
 package io.stillpoint.engine.migration;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
@@ -20,9 +21,10 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.migration.Checkpoint.Phase;
 import io.stillpoint.engine.migration.MigrationJobs.Target;
 import io.stillpoint.engine.migration.MigrationPlanner.Planned;
+import io.stillpoint.engine.migration.MigrationState.FinishRequest;
+import io.stillpoint.engine.migration.MigrationState.Stopped;
 import io.stillpoint.engine.migration.client.DynamoDbTransport;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
@@ -39,7 +41,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -171,34 +172,37 @@ public final class MigrationService implements Migrations, AutoCloseable {
     if (stored == null && !table.isMigrating()) {
       return Optional.empty();
     }
-    Checkpoint state = Checkpoint.of(stored);
+    Checkpoint checkpoint = Checkpoint.of(table, stored);
+    Checkpoint.Messages messages = checkpoint.messages();
     Optional<JobMonitor.Report> report =
         reports.stream().filter(each -> Target.of(each.job()).id().equals(table.id())).findAny();
-    String problem = report.map(each -> each.describe(state.problem)).orElse(state.problem);
-    boolean scanning =
-        table.isMigrating() && stored != null && (state.phase == Phase.COPYING || state.comparing);
-    Progress progress =
-        scanning
-            ? new Progress(
-                state.scanned,
-                state.total < state.scanned ? 0 : state.total,
-                since(state.scanStarted))
-            : new Progress(state.scanned, 0, Duration.ZERO);
-    Duration lag = since(state.synced.equals(Instant.EPOCH) ? table.created() : state.synced);
+    String problem =
+        report.map(each -> each.describe(messages.problem())).orElse(messages.problem());
+    Duration lag = since(requireNonNullElse(checkpoint.backlog().synced(), table.created()));
     return Optional.of(
         new Summary(
             table.account(),
             table.name(),
             copy.instance(),
-            state.source,
-            table.isMigrating() ? state.describe() : "FINISHED",
-            progress,
+            messages.source(),
+            table.isMigrating() ? checkpoint.state().label() : "FINISHED",
+            progress(checkpoint, table.isMigrating()),
             table.isMigrating() ? lag : Duration.ZERO,
-            Optional.of(state.compared).filter(Instant.EPOCH::isBefore),
-            state.differences,
+            Optional.ofNullable(checkpoint.compared()),
+            checkpoint.differences(),
             table.isMigrating() ? problem : "",
             table.isMigrating() && report.filter(JobMonitor.Report::isStalled).isPresent(),
-            state.notes));
+            messages.notes()));
+  }
+
+  private Progress progress(Checkpoint checkpoint, boolean migrating) {
+    ScanProgress scan = checkpoint.scan();
+    Checkpoint.Listing source = checkpoint.listing();
+    if (!migrating || scan == null || source == null) {
+      return new Progress(checkpoint.scanned(), 0, Duration.ZERO);
+    }
+    long total = source.items() < scan.items() ? 0 : source.items();
+    return new Progress(scan.items(), total, since(scan.started()));
   }
 
   private Duration since(Instant time) {
@@ -210,29 +214,15 @@ public final class MigrationService implements Migrations, AutoCloseable {
     change(
         account,
         table,
-        state -> {
-          requireRunning(table, state);
-          if (!state.comparing) {
-            state.beginComparison(context.now());
-          }
+        checkpoint -> {
+          requireRunning(table, checkpoint);
+          checkpoint.requestComparison(context.now());
         });
   }
 
   @Override
   public void resynchronize(String account, String table) {
-    change(
-        account,
-        table,
-        state -> {
-          state.compared = Instant.EPOCH;
-          state.quietSeconds = 0;
-          state.stopped = false;
-          state.problem = "";
-          state.streamArn = "";
-          state.shards.clear();
-          state.phase = state.phase == Phase.COPYING ? Phase.COPYING : Phase.CATCHING_UP;
-          state.beginComparison(context.now());
-        });
+    change(account, table, checkpoint -> checkpoint.resynchronize(context.now()));
   }
 
   @Override
@@ -243,22 +233,25 @@ public final class MigrationService implements Migrations, AutoCloseable {
     change(
         account,
         table,
-        state -> {
-          requireRunning(table, state);
-          if (state.compared.equals(Instant.EPOCH)) {
+        checkpoint -> {
+          requireRunning(table, checkpoint);
+          if (checkpoint.compared() == null) {
             throw new AdminException(
                 "'" + table + "' has not been compared with its source; use migration:compare.");
+          } else if (!checkpoint.canFinish()) {
+            throw new AdminException(
+                "'" + table + "' is not following its source yet; see migration:status --wait.");
           }
-          state.notes = List.of();
-          state.quietSeconds = Math.max(1, quietSeconds);
-          state.finishExpires = context.now().plus(FINISH_TIMEOUT).plusSeconds(quietSeconds);
+          Instant expires = context.now().plus(FINISH_TIMEOUT).plusSeconds(quietSeconds);
+          checkpoint.requestFinish(new FinishRequest(Math.max(1, quietSeconds), expires));
         });
   }
 
-  private static void requireRunning(String table, Checkpoint state) {
-    if (state.stopped) {
+  private static void requireRunning(String table, Checkpoint checkpoint) {
+    if (checkpoint.state() instanceof Stopped) {
       throw new AdminException(
-          "The migration of '" + table + "' has stopped; see migration:resync. " + state.problem);
+          "The migration of '%s' has stopped; see migration:resync. %s"
+              .formatted(table, checkpoint.messages().problem()));
     }
   }
 
@@ -269,17 +262,15 @@ public final class MigrationService implements Migrations, AutoCloseable {
     change(
         account,
         table,
-        state -> {
-          if (state.phase == Phase.COPYING) {
+        checkpoint -> {
+          if (checkpoint.firstCopy() != null) {
             throw new AdminException("The first copy of '" + table + "' is not complete.");
           }
-          state.listed = context.now();
-          state.notes =
-              Stream.concat(
-                      Stream.of(
-                          "Finished by force. Later changes at the source may be missing, and the stream, point-in-time recovery and deletion protection are off. Check the indexes with table:verify --repair."),
-                      flush.note().stream())
-                  .toList();
+          List<String> notes = new ArrayList<>();
+          notes.add(
+              "Finished by force. Later changes at the source may be missing, and the stream, point-in-time recovery and deletion protection are off. Check the indexes with table:verify --repair.");
+          flush.note().ifPresent(notes::add);
+          checkpoint.recordFinish(notes, context.now());
         });
     retry(
         () -> {
@@ -308,12 +299,12 @@ public final class MigrationService implements Migrations, AutoCloseable {
         () -> {
           TableData copy = new TableData(context.backends(), locateCopy(account, table));
           Entry stored = Checkpoint.read(copy);
-          Checkpoint state = Checkpoint.of(stored);
-          command.accept(state);
-          if (!state.replace(copy, stored)) {
+          Checkpoint checkpoint = Checkpoint.of(copy.copy().definition(), stored);
+          command.accept(checkpoint);
+          if (!checkpoint.replace(copy, stored)) {
             throw new StaleRevisionException("The job has saved its progress", 0);
           }
-          return state;
+          return checkpoint;
         });
   }
 

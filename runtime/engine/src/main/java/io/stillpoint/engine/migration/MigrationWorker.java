@@ -5,16 +5,17 @@ import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backup.BatchLoader;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.store.BackupException;
-import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.migration.Checkpoint.Phase;
+import io.stillpoint.engine.migration.MigrationState.CatchingUp;
+import io.stillpoint.engine.migration.MigrationState.Copying;
+import io.stillpoint.engine.migration.MigrationState.Draining;
+import io.stillpoint.engine.migration.MigrationState.FinishRequest;
+import io.stillpoint.engine.migration.MigrationState.Stopped;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Advances a migration from one {@link Checkpoint}, which the caller saves after each step. */
@@ -26,7 +27,7 @@ final class MigrationWorker implements AutoCloseable {
   /** How long after the request to finish the application's last changes may still arrive. */
   private static final Duration LAST_CHANGES = Duration.ofSeconds(10);
 
-  final Checkpoint state;
+  final Checkpoint checkpoint;
 
   /** The definition that ends the migration, once the last step has found the source quiet. */
   @Nullable TableDefinition writable;
@@ -46,25 +47,20 @@ final class MigrationWorker implements AutoCloseable {
 
   private @Nullable SourceCursor export;
   private @Nullable SourceComparison comparison;
-  private @Nullable SourceSettings finalSettings;
 
-  MigrationWorker(MigrationContext context, TableData copy, Checkpoint state) {
+  MigrationWorker(MigrationContext context, TableData copy, Checkpoint checkpoint) {
     this.context = context;
     this.copy = copy;
-    this.state = state;
+    this.checkpoint = checkpoint;
     table = copy.copy().definition();
     source =
         new SourceTable(context.transport(), table.setting(TableMigration.SETTING).orElseThrow());
     slot = context.backends().slots().forJob(() -> "migration of " + table.name());
-    stream = new StreamFollower(context, source, state);
-    transfer = new ItemTransfer(context, source, copy, state);
-    changes = new ChangedKeys(copy, transfer, state);
+    stream = new StreamFollower(context, source, checkpoint);
+    transfer = new ItemTransfer(context, source, copy);
+    changes = new ChangedKeys(copy, transfer, checkpoint);
     started = context.now();
-    resumed = !state.sourceId.isEmpty();
-    if (!resumed) {
-      state.source = source.migration().endpoint() + "/" + source.migration().table();
-      state.beginScan(started);
-    }
+    resumed = checkpoint.listing() != null;
   }
 
   /**
@@ -74,72 +70,88 @@ final class MigrationWorker implements AutoCloseable {
    *     caller must discard it and fence this worker's loads
    */
   Duration step() {
-    if (state.quietSeconds > 0 && context.now().isAfter(state.finishExpires)) {
-      refuseToFinish("The stream could not be drained in time. " + state.problem);
+    if (checkpoint.state() instanceof Draining draining
+        && context.now().isAfter(draining.request().expires())) {
+      checkpoint.refuseToFinish(
+          "The stream could not be drained in time. " + checkpoint.messages().problem());
     }
-    if (state.stopped) {
+    if (checkpoint.state() instanceof Stopped) {
       close();
       return SLICE;
     }
     // The stream's position must be saved before the first item is read.
     boolean anchored = stream.isAnchored();
-    stream.poll(
-        table.key(), Deadline.after(SLICE), keys -> changes.add(keys, Deadline.after(SLICE)));
-    state.problem = stream.problem();
+    poll();
     if (!anchored) {
       return Duration.ZERO;
     }
     Deadline until = Deadline.after(SLICE);
-    if (state.phase != Phase.COPYING) {
-      changes.drain(stream.readTo(), until);
+    if (checkpoint.state() instanceof Copying copying) {
+      copy(copying, until);
+      return delayAfter(until);
     }
-    if (state.phase == Phase.COPYING || state.comparing) {
+    changes.drain(stream.readTo(), until);
+    ComparisonProgress progress = checkpoint.comparison();
+    if (progress != null) {
       // A comparison takes short turns, so that the lag stays low.
-      until = Deadline.after(state.phase == Phase.COPYING ? SLICE : SLICE.dividedBy(2));
-      scan(until);
-    } else if (!state.dirty && !stream.isBehind()) {
-      state.phase = Phase.FOLLOWING;
-      if (state.quietSeconds > 0) {
-        finish();
+      until = Deadline.after(SLICE.dividedBy(2));
+      compare(progress, until);
+    } else if (isDrained()) {
+      if (checkpoint.state() instanceof CatchingUp) {
+        checkpoint.completeCatchUp();
+      } else if (checkpoint.state() instanceof Draining draining) {
+        finish(draining.request());
         return FINISH_POLL_INTERVAL;
       }
     }
-    return until.hasPassed() || stream.isBehind() ? Duration.ZERO : POLL_INTERVAL;
+    return delayAfter(until);
   }
 
-  private void scan(Deadline until) {
-    if (!slot.tryAcquire(copy.copy().instance())) {
-      state.problem = Slots.waitReason(copy.copy().instance());
-    } else if (state.phase != Phase.COPYING) {
-      comparison = comparison == null ? new SourceComparison(copy, transfer, state) : comparison;
-      if (comparison.step(until)) {
-        state.comparing = false;
-        state.compared = context.now();
-        close();
-      }
-    } else if (source.migration().export().isEmpty()
-        ? transfer.scan(until, items -> transfer.write(items, resumed))
-        : loadExport(until)) {
-      state.phase = Phase.CATCHING_UP;
-      if (state.comparing) {
-        state.beginComparison(context.now());
-      }
+  private void poll() {
+    stream.poll(
+        table.key(), Deadline.after(SLICE), keys -> changes.add(keys, Deadline.after(SLICE)));
+    checkpoint.reportProblem(stream.problem());
+  }
+
+  private boolean isDrained() {
+    return !checkpoint.backlog().dirty() && !stream.isBehind();
+  }
+
+  private Duration delayAfter(Deadline turn) {
+    return turn.hasPassed() || stream.isBehind() ? Duration.ZERO : POLL_INTERVAL;
+  }
+
+  private boolean acquireSlot() {
+    boolean acquired = slot.tryAcquire(copy.copy().instance());
+    if (!acquired) {
+      checkpoint.reportProblem(Slots.waitReason(copy.copy().instance()));
+    }
+    return acquired;
+  }
+
+  private void copy(Copying copying, Deadline until) {
+    if (!acquireSlot()) {
+      return;
+    }
+    boolean complete =
+        source.migration().export().isEmpty()
+            ? transfer.scan(copying.scan(), until, items -> transfer.write(items, resumed))
+            : loadExport(copying.export(), until);
+    if (complete) {
+      checkpoint.completeCopy(context.now());
       context.control().sizes().invalidate(table.id());
       close();
     }
   }
 
-  private boolean loadExport(Deadline until) {
+  private boolean loadExport(SourceCursor.Checkpoint from, Deadline until) {
     try {
       if (export == null) {
-        export =
-            new SourceCursor(
-                new ExportFolder(source.migration().export()).open(table), state.export);
+        export = new SourceCursor(new ExportFolder(source.migration().export()).open(table), from);
       }
       if (export.seek(until)) {
-        new BatchLoader(copy, resumed, context.pages(), state.export).load(export, until, () -> {});
-        state.export = export.checkpoint();
-        state.scanned = state.export.items();
+        new BatchLoader(copy, resumed, context.pages(), from).load(export, until, () -> {});
+        checkpoint.advanceExport(export.checkpoint());
       }
       return export.isExhausted();
     } catch (BackupException e) {
@@ -147,29 +159,41 @@ final class MigrationWorker implements AutoCloseable {
     }
   }
 
-  private void finish() {
-    if (finalSettings == null) {
-      finalSettings =
-          new SourceSettings(
-              source, context.operations(), table.account(), table.name(), context.now());
-      source.requireStream(finalSettings.description);
+  private void compare(ComparisonProgress progress, Deadline until) {
+    if (!acquireSlot()) {
+      return;
     }
-    if (stream.lastChange.isAfter(started.plus(LAST_CHANGES))) {
-      refuseToFinish("The source is still being written to. Stop or fence its writers.");
-    } else if (stream.isQuiet(state.quietSeconds)) {
-      // A disabled stream, or a shard that is not known yet, would look quiet too.
-      stream.list();
-      if (stream.isQuiet(state.quietSeconds) && context.now().isBefore(state.finishExpires)) {
-        Flush flush = copy.flush();
-        writable = finalSettings.toWritable(table, context.now());
-        state.notes = Stream.concat(finalSettings.notes.stream(), flush.note().stream()).toList();
-      }
+    if (comparison == null) {
+      comparison = new SourceComparison(copy, transfer, progress);
+    }
+    if (comparison.step(until)) {
+      checkpoint.completeComparison(context.now());
+      close();
     }
   }
 
-  private void refuseToFinish(String reason) {
-    state.quietSeconds = 0;
-    state.notes = List.of(("The last migration:finish was refused. " + reason).strip());
+  private void finish(FinishRequest request) {
+    if (stream.lastChange.isAfter(started.plus(LAST_CHANGES))) {
+      checkpoint.refuseToFinish("The source is still being written to. Stop or fence its writers.");
+    } else if (stream.isQuiet(request.quietSeconds())) {
+      makeWritable(request);
+    }
+  }
+
+  private void makeWritable(FinishRequest request) {
+    SourceSettings settings =
+        new SourceSettings(
+            source, context.operations(), table.account(), table.name(), context.now());
+    // A disabled stream, or a shard that is not known yet, would look quiet too.
+    stream.list();
+    // The settings may have been slow to read.
+    poll();
+    if (isDrained()
+        && stream.isQuiet(request.quietSeconds())
+        && context.now().isBefore(request.expires())) {
+      writable = settings.toWritable(table, context.now());
+      checkpoint.recordFinish(settings.notes, context.now());
+    }
   }
 
   /** Releases what a scan holds. Another step may follow. */

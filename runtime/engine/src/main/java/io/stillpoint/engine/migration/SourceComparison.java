@@ -31,22 +31,23 @@ final class SourceComparison {
 
   private final TableData copy;
   private final ItemTransfer transfer;
-  private final Checkpoint state;
+  private final ComparisonProgress progress;
   private final AtomicLongArray sums = new AtomicLongArray(BUCKETS);
   private final boolean lostSums;
   private Cursor summed = Cursor.START;
 
-  SourceComparison(TableData copy, ItemTransfer transfer, Checkpoint state) {
+  SourceComparison(TableData copy, ItemTransfer transfer, ComparisonProgress progress) {
     this.copy = copy;
     this.transfer = transfer;
-    this.state = state;
-    lostSums = state.extrasFrom != null;
+    this.progress = progress;
+    lostSums = progress.extrasFrom() != null;
   }
 
   /** Continues the comparison, and returns whether it is complete. */
   boolean step(Deadline until) {
     boolean scanned =
         transfer.scan(
+            progress.scan(),
             until,
             items -> {
               items.keySet().forEach(key -> add(key, 1));
@@ -58,7 +59,7 @@ final class SourceComparison {
         page.entries().forEach(item -> add(item.key(), -1));
         summed = summed.after(page);
       } else if (!lostSums
-          && state.extrasFrom == null
+          && progress.extrasFrom() == null
           && IntStream.range(0, BUCKETS).allMatch(i -> sums.get(i) == 0)) {
         return true;
       } else if (transfer.allowed(1) == 0) {
@@ -72,7 +73,7 @@ final class SourceComparison {
 
   /** Reads the next keys of the suspect buckets from the source. Returns whether more follow. */
   private boolean examine() {
-    Page page = copy.sizedPage(Spaces.ITEMS, state.extrasFrom, 5 * transfer.readLimit());
+    Page page = copy.sizedPage(Spaces.ITEMS, progress.extrasFrom(), 5 * transfer.readLimit());
     int limit = Math.max(1, transfer.allowed(transfer.readLimit()));
     List<EntryKey> suspects =
         page.entries().stream()
@@ -82,9 +83,11 @@ final class SourceComparison {
             .toList();
     transfer.spend(suspects.size());
     transfer.read(suspects, this::repair);
-    state.extrasFrom =
-        suspects.size() == limit ? suspects.get(limit - 1).next() : Cursor.START.after(page).from();
-    return state.extrasFrom != null;
+    progress.resumeExtrasAt(
+        suspects.size() == limit
+            ? suspects.get(limit - 1).next()
+            : Cursor.START.after(page).from());
+    return progress.extrasFrom() != null;
   }
 
   private void add(EntryKey key, int sign) {
@@ -136,8 +139,6 @@ final class SourceComparison {
               });
         });
     transfer.write(differing, true);
-    synchronized (state) {
-      state.differences += differing.size();
-    }
+    progress.addDifferences(differing.size());
   }
 }

@@ -4,6 +4,9 @@ package io.stillpoint.engine.migration;
 final class SourceException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** Takes the place of DynamoDB's error type if there was no response. */
+  static final String NO_ANSWER = "NoAnswer";
+
   private final String type;
   private final boolean fatal;
 
@@ -16,6 +19,10 @@ final class SourceException extends RuntimeException {
   /** Creates a failure that no retry can repair, and that therefore stops the migration. */
   static SourceException fatal(String message) {
     return new SourceException("", message, true);
+  }
+
+  static SourceException unanswered(String message) {
+    return new SourceException(NO_ANSWER, message, false);
   }
 
   /** Returns whether the source answered with this DynamoDB error. */

@@ -12,23 +12,31 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.format.table.TableTags;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.CreateTable;
 import io.stillpoint.protocol.model.RestoreTarget;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the source's settings to a definition, and names those that it has to leave out. */
 final class SourceSettings {
+  private static final String READ_TTL = "DescribeTimeToLive";
+  private static final String READ_TAGS = "ListTagsOfResource";
+
   final JsonFields description;
   final List<String> notes = new ArrayList<>();
 
@@ -36,6 +44,9 @@ final class SourceSettings {
   final TableDefinition definition;
 
   private final SourceTable source;
+
+  /** The optional operations that have failed, so that their settings are unknown. */
+  private final Set<String> failed = new HashSet<>();
 
   /** Reads the source. Throws {@code ServiceException} if Stillpoint cannot create such a table. */
   SourceSettings(
@@ -85,8 +96,7 @@ final class SourceSettings {
   }
 
   private @Nullable TimeToLive readTimeToLive(int space) {
-    JsonFields ttl =
-        child(readOptional(() -> source.call("DescribeTimeToLive")), "TimeToLiveDescription");
+    JsonFields ttl = child(readTable(READ_TTL), "TimeToLiveDescription");
     return text(ttl, "TimeToLiveStatus").startsWith("ENABL")
         ? new TimeToLive(ttl.text("AttributeName"), space, false)
         : null;
@@ -96,7 +106,7 @@ final class SourceSettings {
     List<Json> tags = new ArrayList<>();
     String next = "";
     do {
-      JsonFields page = readResource("ListTagsOfResource", next.isEmpty() ? null : next);
+      JsonFields page = readResource(READ_TAGS, next.isEmpty() ? null : next);
       for (JsonFields tag : list(page, "Tags")) {
         if (tag.text("Key").startsWith("aws:")) {
           notes.add("The tag " + tag.text("Key") + " is reserved for AWS and not carried over.");
@@ -110,7 +120,7 @@ final class SourceSettings {
   }
 
   private ChangeLogSettings readRecovery(ChangeLogSettings log, Instant now) {
-    JsonFields backups = readOptional(() -> source.call("DescribeContinuousBackups"));
+    JsonFields backups = readTable("DescribeContinuousBackups");
     JsonFields recovery =
         child(child(backups, "ContinuousBackupsDescription"), "PointInTimeRecoveryDescription");
     int days = (int) number(recovery, "RecoveryPeriodInDays");
@@ -124,30 +134,36 @@ final class SourceSettings {
     if (!text(policy, "Policy").isEmpty()) {
       notes.add("The resource policy is not carried over. Grant access with key:create.");
     }
-    JsonFields kinesis = readOptional(() -> source.call("DescribeKinesisStreamingDestination"));
+    JsonFields kinesis = readTable("DescribeKinesisStreamingDestination");
     for (JsonFields each : list(kinesis, "KinesisDataStreamDestinations")) {
       notes.add("The Kinesis destination " + text(each, "StreamArn") + " is not carried over.");
     }
   }
 
+  private JsonFields readTable(String operation) {
+    return readOptional(operation, out -> out.member("TableName", source.migration().table()));
+  }
+
   private JsonFields readResource(String operation, @Nullable String token) {
     String arn = text(description, "TableArn");
     return readOptional(
-        () ->
-            source.call(
-                operation, out -> out.member("ResourceArn", arn).member("NextToken", token)));
+        operation, out -> out.member("ResourceArn", arn).member("NextToken", token));
   }
 
-  /** Returns an empty object if the source lacks a feature, or does not let this key see it. */
-  private JsonFields readOptional(Supplier<JsonFields> call) {
+  /**
+   * Returns an empty object if the source lacks a feature, or answers with an error. The items
+   * matter more than a setting, which the operator can make by hand.
+   */
+  private JsonFields readOptional(String operation, Consumer<JsonWriter> members) {
     try {
-      return call.get();
+      return source.call(operation, members);
     } catch (SourceException e) {
-      if (e.is("AccessDeniedException")) {
-        notes.add("A setting cannot be read and is not carried over. " + e.getMessage());
+      if (e.is(SourceException.NO_ANSWER)) {
+        throw e;
       } else if (Stream.of("UnknownOperation", "PolicyNotFound", "Validation")
           .noneMatch(type -> e.is(type + "Exception"))) {
-        throw e;
+        failed.add(operation);
+        notes.add("A setting cannot be read and is not carried over. " + e.getMessage());
       }
       return new JsonFields(new Json.Obj(Map.of()));
     }
@@ -162,7 +178,10 @@ final class SourceSettings {
         .with(TableMigration.SETTING, source.migration());
   }
 
-  /** Gives a copy the source's current settings, and notes what has changed beyond those. */
+  /**
+   * Gives a copy the source's current settings, and notes what has changed beyond those. The copy
+   * keeps its TTL and tags if the source's cannot be read.
+   */
   TableDefinition toWritable(TableDefinition copy, Instant now) {
     for (IndexDefinition index : definition.indexes()) {
       if (copy.index(index.name())
@@ -178,12 +197,16 @@ final class SourceSettings {
     TableDefinition table =
         copy.withSettings(
             definition.billingMode(), definition.throughput(), definition.tableClass(), false);
-    if (!copy.setting(TimeToLive.SETTING)
-        .map(TimeToLive::attribute)
-        .equals(definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute))) {
+    if (!failed.contains(READ_TTL)
+        && !copy.setting(TimeToLive.SETTING)
+            .map(TimeToLive::attribute)
+            .equals(definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute))) {
       notes.add("TTL is disabled, because the source's setting has changed. Use UpdateTimeToLive.");
       table = table.with(TimeToLive.SETTING, null);
     }
-    return RecoveredTable.withSettings(table, definition, now).with(TableMigration.SETTING, null);
+    TableDefinition tagged = failed.contains(READ_TAGS) ? copy : definition;
+    return RecoveredTable.withSettings(table, definition, now)
+        .with(TableTags.SETTING, tagged.setting(TableTags.SETTING).orElse(null))
+        .with(TableMigration.SETTING, null);
   }
 }

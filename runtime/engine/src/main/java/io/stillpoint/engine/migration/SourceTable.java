@@ -59,8 +59,8 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
   private static final Set<String> FATAL =
       Set.of("ResourceNotFoundException", "TrimmedDataAccessException");
 
-  /** A page of a scan. {@code next} is its LastEvaluatedKey as JSON, or empty at the end. */
-  record ScanPage(Map<EntryKey, @Nullable Entry> items, String next) {}
+  /** A page of a scan. {@code next} is its LastEvaluatedKey as JSON, or null at the end. */
+  record ScanPage(Map<EntryKey, @Nullable Entry> items, @Nullable String next) {}
 
   /** Calls an operation, and retries it briefly if the source is throttling or failing. */
   JsonFields call(String operation, Consumer<JsonWriter> members) {
@@ -77,16 +77,15 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
     int maxBytes = operation.equals("BatchGetItem") ? MAX_BATCH_BYTES : MAX_PAGE_BYTES;
     for (int retries = 0; ; retries++) {
       Reply reply;
-      JsonFields response;
       try {
         reply = transport.send(address, target, body, maxBytes);
         if (reply.equals(Reply.TOO_LARGE)) {
           throw new SourceException(TOO_LARGE, failed + "the response is too large.", false);
         }
-        response = parse(reply);
       } catch (IOException e) {
-        throw new SourceException("", failed + e.getMessage() + ".", false);
+        throw SourceException.unanswered(failed + e.getMessage() + ".");
       }
+      JsonFields response = parse(reply, failed);
       if (reply.status() == 200) {
         return response;
       }
@@ -107,12 +106,14 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
     }
   }
 
-  private static JsonFields parse(Reply reply) throws IOException {
+  private static JsonFields parse(Reply reply, String failed) {
     try {
       return JsonFields.parse(reply.body());
     } catch (IllegalArgumentException e) {
-      throw new IOException(
-          "the response, with HTTP status " + reply.status() + ", is not JSON", e);
+      throw new SourceException(
+          "",
+          failed + "the response, with HTTP status " + reply.status() + ", is not JSON.",
+          false);
     }
   }
 
@@ -122,13 +123,8 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
         && Wait.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos, 2 * nanos)));
   }
 
-  /** Calls an operation whose only parameter is the table's name. */
-  JsonFields call(String operation) {
-    return call(operation, out -> out.member("TableName", migration.table()));
-  }
-
   JsonFields describe() {
-    return call("DescribeTable").child("Table");
+    return call("DescribeTable", out -> out.member("TableName", migration.table())).child("Table");
   }
 
   /** Returns the ARN of a description's stream, or says how to enable one. */
@@ -142,8 +138,8 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             .formatted(migration.table(), migration.region(), migration.endpoint()));
   }
 
-  /** Reads a page of one segment, after a key or, if that is empty, from its start. */
-  ScanPage scan(KeySchema schema, int segment, String after, int limit) {
+  /** Reads a page of one segment, after a key or, if that is null, from its start. */
+  ScanPage scan(KeySchema schema, int segment, @Nullable String after, int limit) {
     JsonFields page =
         call(
             "Scan",
@@ -152,7 +148,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
               out.member("Segment", segment)
                   .member("TotalSegments", SEGMENTS)
                   .member("Limit", limit);
-              if (!after.isEmpty()) {
+              if (after != null) {
                 out.name("ExclusiveStartKey").raw(Bytes.utf8(after));
               }
             });
@@ -162,7 +158,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
         items,
         page.object().get("LastEvaluatedKey") instanceof Json.Obj last && !last.members().isEmpty()
             ? new JsonWriter().object().members(last.members()).endObject().toBytes().utf8()
-            : "");
+            : null);
   }
 
   /**

@@ -5,11 +5,14 @@ import static io.stillpoint.engine.migration.SourceTable.text;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.engine.migration.Checkpoint.Listing;
+import io.stillpoint.engine.migration.Checkpoint.StreamPosition;
 import io.stillpoint.engine.migration.Shard.Status;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.protocol.json.JsonFields;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,39 +40,41 @@ final class StreamFollower {
 
   private final MigrationContext context;
   private final SourceTable source;
-  private final Checkpoint state;
+  private final Checkpoint checkpoint;
 
   /** When this follower started, or last saw a client's change. */
   volatile Instant lastChange;
 
-  StreamFollower(MigrationContext context, SourceTable source, Checkpoint state) {
+  StreamFollower(MigrationContext context, SourceTable source, Checkpoint checkpoint) {
     this.context = context;
     this.source = source;
-    this.state = state;
+    this.checkpoint = checkpoint;
     lastChange = context.now();
   }
 
   /** Checks that the table and its stream are still the same, and adds the new shards. */
-  void list() {
+  StreamPosition list() {
     Instant now = context.now();
     JsonFields table = source.describe();
     String id = text(table, "TableId") + "/" + number(table, "CreationDateTime");
-    if (!state.sourceId.isEmpty() && !state.sourceId.equals(id)) {
+    Listing earlier = checkpoint.listing();
+    if (earlier != null && !earlier.tableId().equals(id)) {
       throw SourceException.fatal(
           "The source table was deleted and created again. Use migration:abort, and start anew.");
     }
     String arn = source.requireStream(table);
-    boolean first = state.streamArn.isEmpty();
-    if (!first && !state.streamArn.equals(arn)) {
+    StreamPosition followed = checkpoint.stream();
+    if (followed != null && !followed.arn().equals(arn)) {
       throw SourceException.fatal("The source's stream was replaced by " + arn + ".");
     }
     Map<String, JsonFields> listed = new LinkedHashMap<>();
-    Instant created = listShards(arn, listed);
+    Instant created = listShards(source, arn, listed);
     Instant exported =
-        state.sourceId.isEmpty() && !source.migration().export().isEmpty()
+        earlier == null && !source.migration().export().isEmpty()
             ? new ExportFolder(source.migration().export()).requireCovered(table, created, now)
             : null;
-    Set<String> known = state.shards.stream().map(shard -> shard.id).collect(Collectors.toSet());
+    List<Shard> shards = new ArrayList<>(shards());
+    Set<String> known = shards.stream().map(shard -> shard.id).collect(Collectors.toSet());
     Set<String> parents =
         listed.values().stream()
             .map(shard -> text(shard, "ParentShardId"))
@@ -78,33 +83,32 @@ final class StreamFollower {
         (shardId, shard) -> {
           String parent = text(shard, "ParentShardId");
           if (exported != null) {
-            state.shards.add(new Shard(shardId, parent, Status.OPEN, created, exported));
-          } else if (first) {
+            shards.add(new Shard(shardId, parent, Status.OPEN, created, exported));
+          } else if (earlier == null || followed == null) {
             // Not by EndingSequenceNumber, which some servers report for an open shard too.
             boolean open = !parents.contains(shardId);
-            state.shards.add(
+            shards.add(
                 new Shard(shardId, parent, open ? Status.UNANCHORED : Status.CLOSED, created, now));
           } else if (!known.contains(shardId)) {
             if (!parent.isEmpty() && !known.contains(parent) && !listed.containsKey(parent)) {
               throw SourceException.fatal(parent + " was trimmed before it was read.");
             }
-            state.shards.add(new Shard(shardId, parent, Status.OPEN, state.listed, state.listed));
+            shards.add(new Shard(shardId, parent, Status.OPEN, earlier.time(), earlier.time()));
           }
         });
+    StreamPosition position = new StreamPosition(arn, shards);
+    checkpoint.recordListing(new Listing(id, number(table, "ItemCount"), now), position);
     List<Shard> childless = awaitingChildren().toList();
-    state.shards.removeIf(
+    shards.removeIf(
         shard ->
             shard.status == Status.CLOSED
                 && !listed.containsKey(shard.id)
                 && !childless.contains(shard));
-    state.total = number(table, "ItemCount");
-    state.sourceId = id;
-    state.streamArn = arn;
-    state.listed = now;
+    return position;
   }
 
   /** Collects the shards by ID, and returns when the stream was created. */
-  Instant listShards(String arn, Map<String, JsonFields> into) {
+  static Instant listShards(SourceTable source, String arn, Map<String, JsonFields> into) {
     for (String last = ""; ; ) {
       String after = last.isEmpty() ? null : last;
       JsonFields page =
@@ -135,19 +139,11 @@ final class StreamFollower {
    *     store them, because the shards have moved on
    */
   void poll(KeySchema schema, Deadline until, Consumer<List<EntryKey>> changed) {
-    Duration interval =
-        awaitingChildren().anyMatch(shard -> !isOverdue(shard))
-            ? CHILD_LIST_INTERVAL
-            : LIST_INTERVAL;
-    if (state.streamArn.isEmpty()
-        || Duration.between(state.listed, context.now())
-                .abs()
-                .compareTo(interval.multipliedBy(1 + state.shards.size() / 100))
-            > 0) {
-      list();
-    }
+    StreamPosition followed = checkpoint.stream();
+    StreamPosition position = followed == null || isListingDue() ? list() : followed;
+    List<Shard> shards = position.shards();
     List<Shard> open = open().toList();
-    if (state.shards.isEmpty()) {
+    if (shards.isEmpty()) {
       throw new SourceException("", "The source's stream has no shard.", false);
     }
     for (int from = 0;
@@ -155,8 +151,8 @@ final class StreamFollower {
         from += CONCURRENT_SHARDS) {
       List<Shard> batch = open.subList(from, Math.min(open.size(), from + CONCURRENT_SHARDS));
       // The next call begins with the shards that this one does not reach.
-      state.shards.removeAll(batch);
-      state.shards.addAll(batch);
+      shards.removeAll(batch);
+      shards.addAll(batch);
       Set<EntryKey> keys = ConcurrentHashMap.newKeySet();
       try {
         MigrationContext.inParallel(
@@ -165,7 +161,7 @@ final class StreamFollower {
             shard -> {
               if (shard.poll(
                   source,
-                  state.streamArn,
+                  position.arn(),
                   context.now(),
                   key -> keys.add(SourceTable.key(schema, key)))) {
                 lastChange = context.now();
@@ -177,15 +173,32 @@ final class StreamFollower {
     }
   }
 
+  private boolean isListingDue() {
+    Duration interval =
+        awaitingChildren().anyMatch(shard -> !isOverdue(shard))
+            ? CHILD_LIST_INTERVAL
+            : LIST_INTERVAL;
+    Listing last = checkpoint.listing();
+    return last == null
+        || Duration.between(last.time(), context.now())
+                .abs()
+                .compareTo(interval.multipliedBy(1 + shards().size() / 100))
+            > 0;
+  }
+
+  private List<Shard> shards() {
+    StreamPosition position = checkpoint.stream();
+    return position == null ? List.of() : position.shards();
+  }
+
   private Stream<Shard> open() {
-    return state.shards.stream().filter(shard -> shard.status != Status.CLOSED);
+    return shards().stream().filter(shard -> shard.status != Status.CLOSED);
   }
 
   /** Returns the closed shards whose later changes are in a shard that is not listed yet. */
   private Stream<Shard> awaitingChildren() {
-    Set<String> parents =
-        state.shards.stream().map(shard -> shard.parent).collect(Collectors.toSet());
-    return state.shards.stream()
+    Set<String> parents = shards().stream().map(shard -> shard.parent).collect(Collectors.toSet());
+    return shards().stream()
         .filter(shard -> shard.status == Status.CLOSED && !parents.contains(shard.id));
   }
 
@@ -202,7 +215,7 @@ final class StreamFollower {
 
   /** Returns whether every change from now on will be seen. */
   boolean isAnchored() {
-    return !state.streamArn.isEmpty()
+    return checkpoint.stream() != null
         && open().noneMatch(shard -> shard.status == Status.UNANCHORED);
   }
 

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -30,6 +31,9 @@ final class FaultProxy implements DynamoDbTransport {
 
   /** Rewrites the source's answers. */
   volatile UnaryOperator<String> edit = UnaryOperator.identity();
+
+  /** The operations that fail with status 500. */
+  volatile Set<String> failing = Set.of();
 
   /** DescribeStream omits the shards after this many. */
   volatile int listedShards = Integer.MAX_VALUE;
@@ -89,6 +93,9 @@ final class FaultProxy implements DynamoDbTransport {
     if (happens("throttled")) {
       return error(
           random.nextBoolean() ? "ThrottlingException" : "ProvisionedThroughputExceededException");
+    }
+    if (failing.contains(operation)) {
+      return new Reply(500, error("InternalServerError").body());
     }
     JsonFields request = JsonFields.parse(body);
     Reply reply =

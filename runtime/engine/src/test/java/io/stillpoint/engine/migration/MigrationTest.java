@@ -626,6 +626,27 @@ class MigrationTest {
   }
 
   @Test
+  void notesOptionalCallsThatFailAndKeepsTheSettingsThatItHas() {
+    source.client.ok(
+        "UpdateTimeToLive",
+        "{'TableName':'Orders','TimeToLiveSpecification':{'AttributeName':'t','Enabled':true}}");
+    proxy.failing = Set.of("DescribeKinesisStreamingDestination");
+    Plan plan = target.migrations.start(request(0, "", "Orders")).get(0);
+    assertEquals("", plan.blocker());
+    assertContains("DescribeKinesisStreamingDestination", plan.notes().get(0));
+    compare();
+
+    proxy.failing = Set.of("DescribeTimeToLive", "ListTagsOfResource");
+    Summary finished = finish();
+
+    assertEquals("FINISHED", finished.state());
+    assertEquals(2, finished.notes().size(), finished.notes().toString());
+    String arn = TestEngine.text(target.engine.describe("Orders"), "TableArn");
+    assertContains("shop", target.client.ok("ListTagsOfResource", "{'ResourceArn':'" + arn + "'}"));
+    assertContains("'AttributeName':'t'", target.client.ok("DescribeTimeToLive", TABLE));
+  }
+
+  @Test
   void namesWhatItCannotCarryOverAndCreatesNothingIfBlocked() {
     proxy.edit =
         answer ->
