@@ -105,8 +105,7 @@ public final class TableLocator {
       return target;
     }
     TableLineage lineage =
-        new TableLineage(
-            target.requireSwap().cutoverNumber(), target.definition().lineage().scanOrderSince());
+        target.definition().lineage().withCutoverNumber(target.requireSwap().cutoverNumber());
     return alter(
         target,
         target.definition().withSwap(target.requireSwap().with(Role.SERVES), lineage),

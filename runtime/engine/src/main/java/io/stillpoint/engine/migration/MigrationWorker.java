@@ -17,15 +17,21 @@ import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Advances a migration from one {@link Checkpoint}, which the caller saves after each step. */
 final class MigrationWorker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MigrationWorker.class);
   private static final Duration SLICE = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration FINISH_POLL_INTERVAL = Duration.ofMillis(100);
 
   /** How long after the request to finish the application's last changes may still arrive. */
   private static final Duration LAST_CHANGES = Duration.ofSeconds(10);
+
+  /** A source that refuses every cursor would otherwise be scanned forever. */
+  private static final int MAX_FUTILE_RESTARTS = 3;
 
   final Checkpoint checkpoint;
 
@@ -42,8 +48,8 @@ final class MigrationWorker implements AutoCloseable {
   private final ChangedKeys changes;
   private final Instant started;
 
-  /** Whether an earlier worker may have loaded items beyond its checkpoint. */
-  private final boolean resumed;
+  /** Whether an earlier worker or scan may have loaded items beyond the checkpoint. */
+  private boolean resumed;
 
   private @Nullable SourceCursor export;
   private @Nullable SourceComparison comparison;
@@ -70,6 +76,29 @@ final class MigrationWorker implements AutoCloseable {
    *     caller must discard it and fence this worker's loads
    */
   Duration step() {
+    try {
+      return advance();
+    } catch (SourceException e) {
+      ScanProgress scan = checkpoint.scan();
+      if (scan != null && e.is(SourceException.CURSOR_REFUSED)) {
+        restart(scan, e);
+      }
+      throw e;
+    }
+  }
+
+  /** Scans all segments again, because the source's order may have changed. */
+  private void restart(ScanProgress scan, SourceException refusal) {
+    LOG.info("The migration of '{}' restarts its scan. {}", table.name(), refusal.getMessage());
+    resumed = true;
+    comparison = null;
+    if (scan.restart(context.now()) > MAX_FUTILE_RESTARTS) {
+      throw SourceException.fatal(
+          "The source refuses the keys that its own Scan returns. " + refusal.getMessage());
+    }
+  }
+
+  private Duration advance() {
     if (checkpoint.state() instanceof Draining draining
         && context.now().isAfter(draining.request().expires())) {
       checkpoint.refuseToFinish(

@@ -16,9 +16,12 @@ final class ScanProgress {
    */
   record Segment(int number, @Nullable String after) {}
 
-  private final Instant started;
+  private Instant started;
   private final Map<Integer, Segment> open = new TreeMap<>();
   private long items;
+
+  /** The restarts since the source last accepted a cursor. Not stored. */
+  private int futileRestarts;
 
   ScanProgress(Instant started, long items, List<Segment> open) {
     this.started = started;
@@ -27,13 +30,22 @@ final class ScanProgress {
   }
 
   static ScanProgress startingAt(Instant now) {
-    return new ScanProgress(
-        now,
-        0,
-        IntStream.range(0, SourceTable.SEGMENTS).mapToObj(i -> new Segment(i, null)).toList());
+    return new ScanProgress(now, 0, allSegments());
   }
 
-  Instant started() {
+  private static List<Segment> allSegments() {
+    return IntStream.range(0, SourceTable.SEGMENTS).mapToObj(i -> new Segment(i, null)).toList();
+  }
+
+  /** Begins again. Returns how often that has happened since the source accepted a cursor. */
+  synchronized int restart(Instant now) {
+    started = now;
+    items = 0;
+    allSegments().forEach(segment -> open.put(segment.number(), segment));
+    return ++futileRestarts;
+  }
+
+  synchronized Instant started() {
     return started;
   }
 
@@ -48,6 +60,9 @@ final class ScanProgress {
   /** Records a page that has been applied. Returns the rest of its segment, or null at the end. */
   synchronized @Nullable Segment advance(Segment segment, SourceTable.ScanPage page) {
     items += page.items().size();
+    if (segment.after() != null) {
+      futileRestarts = 0;
+    }
     if (page.next() == null) {
       open.remove(segment.number());
     } else {

@@ -7,6 +7,9 @@ final class SourceException extends RuntimeException {
   /** Takes the place of DynamoDB's error type if there was no response. */
   static final String NO_ANSWER = "NoAnswer";
 
+  /** Takes the place of the error type if the source has rejected its own LastEvaluatedKey. */
+  static final String CURSOR_REFUSED = "CursorRefused";
+
   private final String type;
   private final boolean fatal;
 

@@ -10,6 +10,7 @@ import io.stillpoint.engine.migration.client.DynamoDbTransport.Reply;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
@@ -138,8 +139,22 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             .formatted(migration.table(), migration.region(), migration.endpoint()));
   }
 
-  /** Reads a page of one segment, after a key or, if that is null, from its start. */
+  /**
+   * Reads a page of one segment, after a key or, if that is null, from its start.
+   *
+   * @throws SourceException {@code CURSOR_REFUSED} if the key is no longer valid
+   */
   ScanPage scan(KeySchema schema, int segment, @Nullable String after, int limit) {
+    try {
+      return scanPage(schema, segment, after, limit);
+    } catch (SourceException e) {
+      throw after != null && e.is("ValidationException")
+          ? new SourceException(SourceException.CURSOR_REFUSED, Throwables.message(e), false)
+          : e;
+    }
+  }
+
+  private ScanPage scanPage(KeySchema schema, int segment, @Nullable String after, int limit) {
     JsonFields page =
         call(
             "Scan",

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Migrations.Plan;
@@ -13,6 +14,9 @@ import io.stillpoint.engine.admin.Migrations.Request;
 import io.stillpoint.engine.admin.Migrations.Summary;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -21,6 +25,7 @@ import io.stillpoint.engine.migration.client.DynamoDbTransport;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.format.table.TableLineage;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -393,6 +398,38 @@ class MigrationTest {
     assertEquals("COPYING", status().state());
     proxy.edit = answer -> answer;
     awaitEqual();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"COPYING", "COMPARING"})
+  @Tag("slow")
+  void restartsAScanWhoseCursorIsRefused(String state) {
+    start(40);
+    if (state.equals("COMPARING")) {
+      awaitState("FOLLOWING");
+      target.migrations.compare(ACCOUNT, "Orders");
+    }
+    until("part is scanned", () -> status().progress().done() > 20);
+    assertEquals(state, status().state());
+
+    // A swap to a backend with another scan order has this effect on cursors.
+    TableLocator locator = source.engine.tables.locator();
+    Deadline deadline = TestEngine.deadline();
+    TableRegistration row = source.engine.registry.find(ACCOUNT, "Orders", deadline).orElseThrow();
+    LocatedTable table = locator.locate(row, deadline).orElseThrow();
+    TableLineage moved = new TableLineage(0, System.currentTimeMillis(), false);
+    locator.alter(table, table.definition().withSwap(null, moved), deadline);
+    IntStream.range(0, 10).forEach(this::change);
+
+    awaitEqual();
+  }
+
+  @Test
+  @Tag("slow")
+  void stopsIfTheSourceRefusesEveryCursor() {
+    proxy.edit = answer -> answer.replace("LastEvaluatedKey\":{\"k", "LastEvaluatedKey\":{\"x");
+    start(40);
+    assertContains("starting key is invalid", awaitState("STOPPED").problem());
   }
 
   @Test

@@ -81,6 +81,9 @@ public final class TableDocument {
       item.put("generation", AttributeValue.n(table.lineage().cutoverNumber()));
       item.put("scanOrderSince", AttributeValue.n(table.lineage().scanOrderSince()));
     }
+    if (table.lineage().beganInKeyOrder()) {
+      item.put("beganInKeyOrder", new AttributeValue.Bool(true));
+    }
     if (!table.settings().equals(TableSettings.NONE)) {
       item.put("settings", new AttributeValue.M(table.settings().stored()));
     }
@@ -176,10 +179,12 @@ public final class TableDocument {
 
   private static TableLineage lineage(DocumentFields item, @Nullable TableSwap swap) {
     if (item.has("generation")) {
-      return new TableLineage(item.number("generation"), item.number("scanOrderSince"));
+      return new TableLineage(
+          item.number("generation"), item.number("scanOrderSince"), item.has("beganInKeyOrder"));
     }
     // Version 0.1 stored a cutover number only as part of the swap state.
-    return new TableLineage(swap != null && swap.serves() ? swap.cutoverNumber() : 0, 0);
+    return TableLineage.INITIAL.withCutoverNumber(
+        swap != null && swap.serves() ? swap.cutoverNumber() : 0);
   }
 
   private static AttributeValue index(IndexDefinition index) {

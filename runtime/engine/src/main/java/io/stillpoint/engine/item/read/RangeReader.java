@@ -95,8 +95,7 @@ public final class RangeReader {
         (table, storage) -> {
           ReadSource source = ReadSource.of(table, spec.indexName(), spec.consistent(), "Scan");
           ScanOrderMarker marker =
-              new ScanOrderMarker(
-                  table.definition().lineage().scanOrderSince(), System.currentTimeMillis());
+              new ScanOrderMarker(table.definition().lineage().scanOrderSince());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
           PageReader reader = new PageReader(source, spec, storage, offloader);
           meter.admitPage(table, source.index(), List.of());

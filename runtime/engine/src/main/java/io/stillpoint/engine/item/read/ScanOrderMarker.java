@@ -2,25 +2,20 @@ package io.stillpoint.engine.item.read;
 
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.error.ServiceException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a paginated Scan that spans a cutover between instances with different scan orders,
- * because it would skip or repeat items. For an hour after such a cutover, {@code LastEvaluatedKey}
- * has an extra attribute, which {@code ExclusiveStartKey} must repeat.
+ * because it would skip or repeat items. Unless the table has the order with which it was created,
+ * {@code LastEvaluatedKey} has an extra attribute, which {@code ExclusiveStartKey} must repeat. The
+ * marker never lapses, because a client may keep a key for any length of time.
  *
- * @param since when the order last changed, in epoch milliseconds, or 0
- * @param now the current time, in epoch milliseconds
+ * @param since identifies the table's scan order; 0 for its first
  */
-record ScanOrderMarker(long since, long now) {
+record ScanOrderMarker(long since) {
   private static final String ATTRIBUTE = "stillpoint:scanOrder";
-  private static final Duration LIFETIME = Duration.ofHours(1);
-
-  /** Markers are issued for longer than they are required, because servers' clocks differ. */
-  private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
   /**
    * Returns a start key, which may be null, without its marker.
@@ -28,12 +23,11 @@ record ScanOrderMarker(long since, long now) {
    * @throws ServiceException VALIDATION if the key is a position in an earlier scan order
    */
   @Nullable Map<String, AttributeValue> strip(@Nullable Map<String, AttributeValue> startKey) {
-    if (startKey == null || since == 0) {
+    if (startKey == null || (since == 0 && !startKey.containsKey(ATTRIBUTE))) {
       return startKey;
     }
     Map<String, AttributeValue> key = new LinkedHashMap<>(startKey);
-    AttributeValue marker = key.remove(ATTRIBUTE);
-    if (marker == null ? isWithin(LIFETIME) : !marker.equals(value())) {
+    if (!value().equals(key.remove(ATTRIBUTE))) {
       throw ServiceException.validation(
           "The provided starting key is invalid: the table has moved to a backend with a different"
               + " scan order. Restart the Scan, and pass each LastEvaluatedKey unchanged.");
@@ -41,9 +35,9 @@ record ScanOrderMarker(long since, long now) {
     return key;
   }
 
-  /** Adds the marker to a page's last key if the order changed recently. */
+  /** Adds the marker to a page's last key unless the table has its first order. */
   ItemPage mark(ItemPage page) {
-    if (page.lastKey() == null || !isWithin(LIFETIME.plus(CLOCK_SKEW))) {
+    if (page.lastKey() == null || since == 0) {
       return page;
     }
     Map<String, AttributeValue> key = new LinkedHashMap<>(page.lastKey());
@@ -61,9 +55,5 @@ record ScanOrderMarker(long since, long now) {
 
   private AttributeValue value() {
     return AttributeValue.s(Long.toString(since));
-  }
-
-  private boolean isWithin(Duration age) {
-    return now - since < age.toMillis();
   }
 }

@@ -81,11 +81,12 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
 
   /** Returns whether both copies are known to scan in the same order. Token orders may differ. */
   public boolean scansLike(TableData other) {
-    return isKeyOrdered() && other.isKeyOrdered();
+    return isKeyOrdered(backends, copy.instance()) && isKeyOrdered(backends, other.copy.instance());
   }
 
-  private boolean isKeyOrdered() {
-    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+  /** Returns whether an instance scans in key order. */
+  public static boolean isKeyOrdered(BackendDirectory backends, String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
       return lease.properties().scanOrder() == ScanOrder.KEY;
     }
   }

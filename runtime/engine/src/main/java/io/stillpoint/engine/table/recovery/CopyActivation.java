@@ -47,7 +47,7 @@ public record CopyActivation(NameRegistry registry, TableDirectory tables) {
                   .toList(),
               definition.nextSpace());
     }
-    TableLineage lineage = new TableLineage(cutoverNumber, definition.lineage().scanOrderSince());
+    TableLineage lineage = definition.lineage().withCutoverNumber(cutoverNumber);
     tables.locator().alter(chosen, definition.withSwap(null, lineage), defaultDeadline());
     tables.invalidate(table.account(), table.name());
     TableSwap retired = new TableSwap("recovery", Role.MOVED, cutoverNumber, chosen.instance());

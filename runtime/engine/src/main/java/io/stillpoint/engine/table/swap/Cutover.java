@@ -155,19 +155,13 @@ final class Cutover {
     long cutoverNumber =
         TableLineage.nextCutoverNumber(
             Math.max(source.cutoverNumber(), target.requireSwap().cutoverNumber()));
-    long scanOrderSince =
-        table.sourceData().scansLike(table.targetData())
-            ? source.definition().lineage().scanOrderSince()
-            : table.context.now().toEpochMilli();
     // The floor of the change log may have risen since the target was created.
     ChangeLogSettings log = source.definition().setting(ChangeLogSettings.SETTING).orElse(null);
     TableDefinition stamped =
         target
             .definition()
             .with(ChangeLogSettings.SETTING, log)
-            .withSwap(
-                target.requireSwap().with(Role.COPY, cutoverNumber),
-                new TableLineage(source.cutoverNumber(), scanOrderSince));
+            .withSwap(target.requireSwap().with(Role.COPY, cutoverNumber), table.targetLineage());
     table.target = table.context.locator().alter(target, stamped, defaultDeadline());
     if (limit.hasPassed()) {
       return false;

@@ -24,6 +24,7 @@ import io.stillpoint.engine.table.swap.SwapTransitions.Goal;
 import io.stillpoint.engine.table.swap.SwapTransitions.Source;
 import io.stillpoint.engine.table.swap.SwapTransitions.Target;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -255,6 +256,16 @@ final class SwappedTable {
       return new Sequencer(context.backends().clock())
           .catchUp(new ChangeLog(writable, lease.service(), TableData::defaultDeadline), until);
     }
+  }
+
+  /** Returns the lineage that the target has until it is promoted. */
+  TableLineage targetLineage() {
+    return source()
+        .definition()
+        .lineage()
+        .movedBetween(
+            TableData.isKeyOrdered(context.backends(), source().instance()),
+            TableData.isKeyOrdered(context.backends(), targetInstance));
   }
 
   TableData sourceData() {

@@ -51,7 +51,8 @@ final class TargetProvisioner {
     SwapContext context = table.context;
     TableSwap incomplete =
         new TableSwap(table.record.id(), Role.COPY, 0, table.source().instance());
-    TableDefinition copy = table.source().definition().withSwap(incomplete);
+    // An operator may recover this copy before any cutover, so it needs its own scan order now.
+    TableDefinition copy = table.source().definition().withSwap(incomplete, table.targetLineage());
     Bytes document = TableDocument.encode(copy);
     NewTable request =
         new NewTable(copy.id(), copy.account(), copy.name(), copy.spaces(), document, revision);

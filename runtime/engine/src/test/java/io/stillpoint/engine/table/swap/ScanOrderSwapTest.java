@@ -14,9 +14,11 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.Comparator;
 import java.util.List;
@@ -211,6 +213,44 @@ class ScanOrderSwapTest {
     server.awaitSettled("Music");
     server.finish("Music");
     assertRejected(inTokenOrder);
+    assertEquals(inKeyOrder, nextPage(start), "keys are plain again in the original order");
+    assertTrue(server.client.ok("Scan", inKeyOrder).contains("'Count':100"));
+
+    server.swap("Music", "token");
+    server.awaitSettled("Music");
+    assertRejected(inKeyOrder);
+    assertRejected(inTokenOrder);
+  }
+
+  @Test
+  void rejectsEveryKindOfCursorLongAfterTheChangeOfOrder() {
+    server.createWithItems("Music");
+    String whole = nextPage("{'TableName':'Music','Limit':5}");
+    String segment = nextPage("{'TableName':'Music','Limit':5,'Segment':1,'TotalSegments':2}");
+    String select = "{'Statement':'SELECT * FROM Music','Limit':5}";
+    String token =
+        server
+            .client
+            .ok("ExecuteStatement", select)
+            .replaceFirst(".*('NextToken':'[^']*').*", "$1");
+    server.swap("Music", "token");
+    server.awaitSettled("Music");
+    server.finish("Music");
+    LocatedTable moved = server.copyOn("token", "Music");
+    TableLineage longAgo = new TableLineage(moved.cutoverNumber(), 1, false);
+    server
+        .context
+        .locator()
+        .alter(moved, moved.definition().withSwap(null, longAgo), defaultDeadline());
+
+    assertRejected(whole);
+    assertRejected(segment);
+    assertTrue(
+        server
+            .client
+            .fails("ExecuteStatement", "{" + token + "," + select.substring(1))
+            .contains("different scan order"));
+    server.client.ok("Scan", nextPage("{'TableName':'Music','Limit':5}"));
   }
 
   private String nextPage(String request) {
