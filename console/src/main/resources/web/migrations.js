@@ -9,11 +9,16 @@ const PAGE_SIZE = 20;
 
 const ADVICE = {
   FOLLOWING: 'Read-only. Stop writing to the source, and then run migration:finish.',
+  FINISHING: 'Keep the writers of the source stopped.',
   STOPPED: 'The copy has missed changes. Run migration:resync.',
   FINISHED: 'The table is writable, and no longer follows the source.',
 };
 
+const pause = ({ state, comparisonTimeMillis }) => state === 'FOLLOWING' && comparisonTimeMillis > 0 &&
+  caption(`Finishing compares again, which takes about ${format.duration(comparisonTimeMillis / 1000)}.`);
+
 function progress({ state, progress: scanned, compared, differences }) {
+  if (state === 'FINISHING' && scanned.elapsedMillis > 0) return progressBar('Final comparison', scanned);
   if (['COPYING', 'COMPARING'].includes(state)) return progressBar(format.words(state), scanned);
   return [
     bar('progressbar', 'Copy', 1, ['STOPPED', 'UNAVAILABLE'].includes(state) ? 'bad' : 'good'),
@@ -30,6 +35,7 @@ const migrationRow = (migration) => el('.task', { key: `${migration.account}/${m
   el('div',
     progress(migration),
     caption(ADVICE[migration.state]),
+    pause(migration),
     migration.notes.map((note) => caption(note)),
     problem(migration.problem)),
   el('.actions', migration.state !== 'FINISHED' &&

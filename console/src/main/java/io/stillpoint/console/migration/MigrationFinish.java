@@ -3,10 +3,13 @@ package io.stillpoint.console.migration;
 import static java.util.stream.Collectors.joining;
 
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Migrations;
 import io.stillpoint.engine.admin.Migrations.Summary;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -16,9 +19,9 @@ import picocli.CommandLine.Parameters;
 /** Makes copies writable. */
 @Command(
     name = "migration:finish",
-    header = "Drains the source's stream and makes the copy writable.",
+    header = "Compares a copy a last time, and makes it writable.",
     description =
-        "Stop writing to the source first. Stillpoint checks that the source is quiet, but cannot fence it: a later write to the source is lost. A copy that has not been compared is compared first.",
+        "Stop writing to the source first. Stillpoint checks that the source is quiet, but cannot fence it: a later write to the source is lost. The comparison reads the whole source, and continues if the shell closes.",
     footer = "  migration:finish Orders Customers")
 public final class MigrationFinish extends MigrationCommand {
   private static final Set<String> CAUGHT_UP = Set.of("FOLLOWING", "FINISHING", "FINISHED");
@@ -31,6 +34,12 @@ public final class MigrationFinish extends MigrationCommand {
       paramLabel = "SECONDS",
       description = "How long the source must be without writes (default: ${DEFAULT-VALUE}).")
   int quietSeconds = 2;
+
+  @Option(
+      names = "--trust-stream",
+      description =
+          "Pause only for seconds, by relying on an earlier comparison. Changes that the source's stream has withheld since then are lost.")
+  boolean trustStream;
 
   @Option(
       names = "--force",
@@ -47,9 +56,9 @@ public final class MigrationFinish extends MigrationCommand {
             .toList();
     if (!force) {
       open.stream()
-          .filter(each -> each.compared().isEmpty())
+          .filter(each -> trustStream && each.compared().isEmpty())
           .forEach(each -> migrations.compare(account.id(), each.table()));
-      open.forEach(each -> awaitCompared(migrations, each.table()));
+      open.forEach(each -> awaitCaughtUp(migrations, each.table()));
     }
     // The operator must learn which tables have become writable, even if another one fails.
     String failures =
@@ -71,7 +80,8 @@ public final class MigrationFinish extends MigrationCommand {
       if (force) {
         migrations.forceFinish(account.id(), table);
       } else {
-        migrations.finish(account.id(), table, quietSeconds);
+        migrations.finish(account.id(), table, quietSeconds, trustStream);
+        ProgressReporter.printToSession(announce(migrations.find(account.id(), table)));
       }
       return "";
     } catch (AdminException e) {
@@ -79,8 +89,20 @@ public final class MigrationFinish extends MigrationCommand {
     }
   }
 
+  private String announce(Summary migration) {
+    if (trustStream) {
+      return "Finishing '%s' without a final comparison. Changes that the source's stream has withheld will be lost."
+          .formatted(migration.table());
+    }
+    Duration time = migration.comparisonTime();
+    return "Comparing '%s' a last time, which should take %s. Keep the source's writers stopped."
+        .formatted(
+            migration.table(),
+            time.isZero() ? "as long as a scan of the source" : "about " + Formats.duration(time));
+  }
+
   /** Gives up on a source that keeps failing, because the operator's application is waiting. */
-  private void awaitCompared(Migrations migrations, String table) {
+  private void awaitCaughtUp(Migrations migrations, String table) {
     Summary last =
         await(migrations, table, each -> CAUGHT_UP.contains(each.state()) || each.stalled());
     if (!CAUGHT_UP.contains(last.state())) {

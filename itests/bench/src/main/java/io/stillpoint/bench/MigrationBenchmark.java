@@ -83,8 +83,8 @@ final class MigrationBenchmark {
         report.line(
             "Comparison: %.1f s", seconds(() -> target.shell().run("migration:compare", "bench")));
         report.evaluate(
-            Goal.atMost("migration:finish", "s", 5),
-            seconds(() -> target.shell().run("migration:finish", "bench")));
+            Goal.atMost("migration:finish --trust-stream", "s", 5),
+            seconds(() -> target.shell().run("migration:finish", "bench", "--trust-stream")));
       }
     }
   }

@@ -66,6 +66,8 @@ public interface Migrations {
    *     this is its age; once it is finished, zero
    * @param compared when the last comparison ended, unless a gap has followed it
    * @param differences the items that the latest comparison repaired, including changes in flight
+   * @param comparisonTime how long a comparison should take, judging by the last pass over the
+   *     source; zero if unknown
    * @param problem why the migration waits, fails or has stopped, or empty
    * @param stalled whether its job has made no progress for so long that the health check warns
    * @param notes the outcome of the last attempt to finish
@@ -80,6 +82,7 @@ public interface Migrations {
       Duration lag,
       Optional<Instant> compared,
       long differences,
+      Duration comparisonTime,
       String problem,
       boolean stalled,
       List<String> notes) {}
@@ -106,11 +109,15 @@ public interface Migrations {
   void resynchronize(String account, String table);
 
   /**
-   * Asks a compared migration to make its table writable once the source has been quiet for some
-   * seconds. If that does not happen soon, the migration goes on following and says why in its
-   * notes. Has no effect on a finished migration.
+   * Asks a following migration to make its table writable once the source has been quiet for some
+   * seconds, and a comparison after that has found no difference. If the source is written or fails
+   * meanwhile, the migration goes on following and says why in its notes. Has no effect on a
+   * finished migration.
+   *
+   * @param trustStream omits that comparison, so that changes which the stream has withheld are
+   *     lost. The copy must have been compared earlier
    */
-  void finish(String account, String table, long quietSeconds);
+  void finish(String account, String table, long quietSeconds, boolean trustStream);
 
   /** Makes a table writable at once, without the changes that it has not received. */
   void forceFinish(String account, String table);

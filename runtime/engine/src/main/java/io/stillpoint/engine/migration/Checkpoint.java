@@ -10,13 +10,17 @@ import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.MigrationState.CatchingUp;
 import io.stillpoint.engine.migration.MigrationState.Comparing;
+import io.stillpoint.engine.migration.MigrationState.Confirmed;
+import io.stillpoint.engine.migration.MigrationState.Confirming;
 import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.engine.migration.MigrationState.Draining;
 import io.stillpoint.engine.migration.MigrationState.FinishRequest;
+import io.stillpoint.engine.migration.MigrationState.Finishing;
 import io.stillpoint.engine.migration.MigrationState.Following;
 import io.stillpoint.engine.migration.MigrationState.Stopped;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +55,12 @@ final class Checkpoint {
    */
   record Backlog(@Nullable Instant synced, boolean dirty) {}
 
-  /** The result of the last complete pass over the source: the first copy, or a comparison. */
-  record Pass(long items, long differences) {}
+  /**
+   * The result of the last complete pass over the source: the first copy, or a comparison.
+   *
+   * @param duration null if it was not measured
+   */
+  record Pass(long items, long differences, @Nullable Duration duration) {}
 
   /**
    * Text for the operator, on which nothing depends.
@@ -103,7 +111,7 @@ final class Checkpoint {
         null,
         null,
         new Backlog(null, false),
-        new Pass(0, 0),
+        new Pass(0, 0, null),
         null,
         new Messages(source, "", List.of()));
   }
@@ -170,6 +178,9 @@ final class Checkpoint {
 
   /** Returns the running comparison, or null. */
   @Nullable ComparisonProgress comparison() {
+    if (state instanceof Confirming confirming) {
+      return confirming.comparison();
+    }
     return state instanceof Comparing comparing ? comparing.comparison() : null;
   }
 
@@ -233,7 +244,7 @@ final class Checkpoint {
 
   void completeCopy(Instant now) {
     Copying copying = require(Copying.class);
-    lastPass = new Pass(copying.scan().items(), 0);
+    recordPass(copying.scan(), 0, now);
     state =
         copying.comparesNext()
             ? new Comparing(ComparisonProgress.startingAt(now), false)
@@ -255,28 +266,69 @@ final class Checkpoint {
   }
 
   void completeComparison(Instant now) {
+    if (state instanceof Confirming confirming) {
+      completeFinalComparison(confirming, now);
+      return;
+    }
     Comparing comparing = require(Comparing.class);
-    lastPass = new Pass(scanned(), differences());
+    recordPass(comparing.comparison().scan(), differences(), now);
     compared = now;
     state = comparing.caughtUp() ? new Following() : new CatchingUp();
   }
 
+  /**
+   * A difference shows that the stream has withheld changes, so its silence does not mean that the
+   * writes have stopped. Only a second comparison without differences does.
+   */
+  private void completeFinalComparison(Confirming confirming, Instant now) {
+    long differences = differences();
+    recordPass(confirming.comparison().scan(), confirming.repairedBefore() + differences, now);
+    compared = now;
+    if (differences == 0) {
+      state = new Confirmed(confirming.request());
+    } else if (confirming.repairedBefore() == 0) {
+      state = new Confirming(confirming.request(), ComparisonProgress.startingAt(now), differences);
+      note(
+          List.of(
+              "The stream has withheld changes. They were repaired, and the comparison is repeated."));
+    } else {
+      refuseToFinish(
+          "The source keeps changing, although its stream is quiet. Stop or fence its writers.");
+    }
+  }
+
+  private void recordPass(ScanProgress scan, long differences, Instant now) {
+    lastPass = new Pass(scan.items(), differences, Duration.between(scan.started(), now).abs());
+  }
+
   /** Returns whether {@link #requestFinish} is allowed. */
   boolean canFinish() {
-    return state instanceof Following || state instanceof Draining;
+    return state instanceof Following || state instanceof Finishing;
   }
 
   /** Begins to finish, in place of any earlier request. */
-  void requestFinish(FinishRequest request) {
+  void requestFinish(FinishRequest request, boolean trustsStream) {
     if (!canFinish()) {
       throw new IllegalStateException("Cannot finish while " + state.label());
     }
-    state = new Draining(request);
+    state = new Draining(request, trustsStream);
     note(List.of());
   }
 
+  void beginFinalComparison(Instant now) {
+    FinishRequest request = require(Draining.class).request().renew(now);
+    state = new Confirming(request, ComparisonProgress.startingAt(now), 0);
+  }
+
+  /** Keeps a request to finish from expiring while its comparison goes on. */
+  void renewFinishRequest(Instant now) {
+    if (state instanceof Confirming old) {
+      state = new Confirming(old.request().renew(now), old.comparison(), old.repairedBefore());
+    }
+  }
+
   void refuseToFinish(String reason) {
-    require(Draining.class);
+    require(Finishing.class);
     state = new Following();
     note(List.of(("The last migration:finish was refused. " + reason).strip()));
   }

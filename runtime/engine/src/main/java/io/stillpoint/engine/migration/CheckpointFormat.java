@@ -12,14 +12,18 @@ import io.stillpoint.engine.migration.Checkpoint.Pass;
 import io.stillpoint.engine.migration.Checkpoint.StreamPosition;
 import io.stillpoint.engine.migration.MigrationState.CatchingUp;
 import io.stillpoint.engine.migration.MigrationState.Comparing;
+import io.stillpoint.engine.migration.MigrationState.Confirmed;
+import io.stillpoint.engine.migration.MigrationState.Confirming;
 import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.engine.migration.MigrationState.Draining;
 import io.stillpoint.engine.migration.MigrationState.FinishRequest;
+import io.stillpoint.engine.migration.MigrationState.Finishing;
 import io.stillpoint.engine.migration.MigrationState.Following;
 import io.stillpoint.engine.migration.MigrationState.Stopped;
 import io.stillpoint.engine.migration.ScanProgress.Segment;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,9 +66,16 @@ final class CheckpointFormat {
     out.member("phase", phase(checkpoint).name()).member("stopped", state instanceof Stopped);
     out.member(
         "comparing", copying == null ? checkpoint.comparison() != null : copying.comparesNext());
-    FinishRequest request = state instanceof Draining draining ? draining.request() : null;
+    FinishRequest request = state instanceof Finishing finishing ? finishing.request() : null;
     out.member("quietSeconds", request == null ? 0 : request.quietSeconds());
     out.member("finishExpires", format(request == null ? null : request.expires()));
+    if (state instanceof Draining draining) {
+      out.member("trustsStream", draining.trustsStream());
+    } else if (state instanceof Confirming confirming) {
+      out.member("repairedBefore", confirming.repairedBefore());
+    } else if (state instanceof Confirmed) {
+      out.member("confirmed", true);
+    }
   }
 
   private static Phase phase(Checkpoint checkpoint) {
@@ -95,6 +106,10 @@ final class CheckpointFormat {
     out.member("extrasFrom", extrasFrom == null ? null : extrasFrom.joined().hex());
     out.member("differences", checkpoint.differences());
     out.member("compared", format(checkpoint.compared()));
+    Pass last = checkpoint.lastPass();
+    if (last.duration() != null) {
+      out.member("passItems", last.items()).member("passMillis", last.duration().toMillis());
+    }
   }
 
   private static void writeStream(JsonWriter out, Checkpoint checkpoint) {
@@ -124,7 +139,7 @@ final class CheckpointFormat {
         tableId.isEmpty() ? null : new Listing(tableId, json.number("total"), json.time("listed")),
         arn.isEmpty() ? null : new StreamPosition(arn, new ArrayList<>(shards)),
         new Backlog(optionalTime(json, "synced"), json.flag("dirty")),
-        new Pass(json.number("scanned"), json.number("differences")),
+        readPass(json),
         optionalTime(json, "compared"),
         new Messages(
             json.text("source"), json.text("problem"), json.text("notes").lines().toList()));
@@ -136,13 +151,29 @@ final class CheckpointFormat {
       return new Stopped(phase == Phase.COPYING ? readCopying(json) : null);
     } else if (phase == Phase.COPYING) {
       return readCopying(json);
+    } else if (has(json, "repairedBefore")) {
+      return new Confirming(readRequest(json), readComparison(json), json.number("repairedBefore"));
+    } else if (has(json, "confirmed")) {
+      return new Confirmed(readRequest(json));
     } else if (json.flag("comparing")) {
       return new Comparing(readComparison(json), phase == Phase.FOLLOWING);
     } else if (json.number("quietSeconds") > 0) {
       return new Draining(
-          new FinishRequest(json.number("quietSeconds"), json.time("finishExpires")));
+          readRequest(json), has(json, "trustsStream") && json.flag("trustsStream"));
     }
     return phase == Phase.FOLLOWING ? new Following() : new CatchingUp();
+  }
+
+  private static FinishRequest readRequest(JsonFields json) {
+    return new FinishRequest(json.number("quietSeconds"), json.time("finishExpires"));
+  }
+
+  private static Pass readPass(JsonFields json) {
+    long differences = json.number("differences");
+    return has(json, "passMillis")
+        ? new Pass(
+            json.number("passItems"), differences, Duration.ofMillis(json.number("passMillis")))
+        : new Pass(json.number("scanned"), differences, null);
   }
 
   private static Copying readCopying(JsonFields json) {
@@ -171,6 +202,10 @@ final class CheckpointFormat {
       }
     }
     return new ScanProgress(json.time("scanStarted"), json.number("scanned"), open);
+  }
+
+  private static boolean has(JsonFields json, String name) {
+    return json.object().get(name) != null;
   }
 
   private static @Nullable Instant optionalTime(JsonFields json, String name) {

@@ -21,6 +21,7 @@ import org.osgi.service.component.annotations.Reference;
     service = {MetricSource.class, HealthCheck.class},
     property = "hc.name=migrations")
 public final class MigrationMonitor implements MetricSource, HealthCheck {
+  private static final Duration USUAL_LAG = Duration.ofSeconds(5);
   private static final Duration MAX_LAG = Duration.ofMinutes(1);
 
   private final Migrations migrations;
@@ -57,17 +58,20 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
   @Override
   public Result execute() {
     try {
-      String warnings =
-          open()
-              .filter(MigrationMonitor::needsAttention)
-              .map(MigrationMonitor::describe)
-              .collect(Collectors.joining(" "));
-      return warnings.isEmpty()
-          ? new Result(Result.Status.OK, "No migration is behind")
-          : new Result(Result.Status.WARN, warnings);
+      List<Summary> behind = open().filter(MigrationMonitor::isBehind).toList();
+      List<Summary> warnings = behind.stream().filter(MigrationMonitor::needsAttention).toList();
+      if (!warnings.isEmpty()) {
+        return new Result(Result.Status.WARN, describe(warnings));
+      }
+      return new Result(
+          Result.Status.OK, behind.isEmpty() ? "No migration is behind" : describe(behind));
     } catch (AdminException e) {
       return new Result(Result.Status.WARN, "Cannot read the migrations: " + e.getMessage());
     }
+  }
+
+  private static String describe(List<Summary> migrations) {
+    return migrations.stream().map(MigrationMonitor::describe).collect(Collectors.joining(" "));
   }
 
   private static String describe(Summary of) {
@@ -76,15 +80,23 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
         .strip();
   }
 
-  /** A first copy is behind by nature, and a following one can ride out a brief failure. */
+  private static boolean isBehind(Summary migration) {
+    return !migration.state().equals("FOLLOWING")
+        || !migration.problem().isEmpty()
+        || migration.lag().compareTo(USUAL_LAG) > 0;
+  }
+
+  /** A copy that has yet to catch up is behind by nature. Any can ride out a brief failure. */
   private static boolean needsAttention(Summary migration) {
     boolean failing =
         !migration.problem().isEmpty()
             && !migration.problem().equals(Slots.waitReason(migration.instance()));
+    boolean late = migration.lag().compareTo(MAX_LAG) > 0;
     return switch (migration.state()) {
       case "STOPPED", "UNAVAILABLE" -> true;
-      case "FOLLOWING" -> migration.lag().compareTo(MAX_LAG) > 0;
-      default -> failing && migration.lag().compareTo(MAX_LAG) > 0;
+      case "FOLLOWING", "FINISHING" -> late;
+      case "COMPARING" -> late && (failing || migration.compared().isPresent());
+      default -> late && failing;
     };
   }
 }

@@ -52,9 +52,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class MigrationService implements Migrations, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-  /** A request to finish expires, so that it cannot take effect when nobody expects it any more. */
-  private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(1);
+  private static final long MIN_SAMPLE_ITEMS = 1_000;
 
   private final MigrationJobs jobs;
   private final MigrationContext context;
@@ -160,6 +158,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
               Duration.ZERO,
               Optional.empty(),
               0,
+              Duration.ZERO,
               Throwables.message(e),
               false,
               List.of()));
@@ -190,6 +189,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
             table.isMigrating() ? lag : Duration.ZERO,
             Optional.ofNullable(checkpoint.compared()),
             checkpoint.differences(),
+            comparisonTime(table, checkpoint),
             table.isMigrating() ? problem : "",
             table.isMigrating() && report.filter(JobMonitor.Report::isStalled).isPresent(),
             messages.notes()));
@@ -203,6 +203,22 @@ public final class MigrationService implements Migrations, AutoCloseable {
     }
     long total = source.items() < scan.items() ? 0 : source.items();
     return new Progress(scan.items(), total, since(scan.started()));
+  }
+
+  /** Scales the last pass to the source's current size, and allows for the rate limit. */
+  private static Duration comparisonTime(TableDefinition table, Checkpoint checkpoint) {
+    Checkpoint.Pass last = checkpoint.lastPass();
+    Checkpoint.Listing source = checkpoint.listing();
+    TableMigration migration = table.setting(TableMigration.SETTING).orElse(null);
+    if (last.duration() == null || source == null || migration == null) {
+      return Duration.ZERO;
+    }
+    double items = (double) Math.max(last.items(), source.items());
+    // The time of a small pass is mostly overhead, which does not grow with the table.
+    double growth = Math.max(1, items / Math.max(MIN_SAMPLE_ITEMS, last.items()));
+    double seconds = growth * last.duration().toMillis() / 1e3;
+    double limited = migration.rate() == 0 ? 0 : items / migration.rate();
+    return Duration.ofSeconds(Math.max(1, (long) Math.ceil(Math.max(seconds, limited))));
   }
 
   private Duration since(Instant time) {
@@ -226,7 +242,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
   }
 
   @Override
-  public void finish(String account, String table, long quietSeconds) {
+  public void finish(String account, String table, long quietSeconds, boolean trustStream) {
     if (find(account, table).state().equals("FINISHED")) {
       return;
     }
@@ -235,15 +251,15 @@ public final class MigrationService implements Migrations, AutoCloseable {
         table,
         checkpoint -> {
           requireRunning(table, checkpoint);
-          if (checkpoint.compared() == null) {
+          if (trustStream && checkpoint.compared() == null) {
             throw new AdminException(
                 "'" + table + "' has not been compared with its source; use migration:compare.");
           } else if (!checkpoint.canFinish()) {
             throw new AdminException(
                 "'" + table + "' is not following its source yet; see migration:status --wait.");
           }
-          Instant expires = context.now().plus(FINISH_TIMEOUT).plusSeconds(quietSeconds);
-          checkpoint.requestFinish(new FinishRequest(Math.max(1, quietSeconds), expires));
+          checkpoint.requestFinish(
+              FinishRequest.of(Math.max(1, quietSeconds), context.now()), trustStream);
         });
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.migration;
 
 import io.stillpoint.engine.backup.files.SourceCursor;
+import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -50,13 +51,34 @@ sealed interface MigrationState {
     }
   }
 
-  /** An operator has asked to finish, and the migration waits for the stream to be quiet. */
-  record Draining(FinishRequest request) implements MigrationState {
+  /** An operator has asked to finish. If that is refused, the migration follows again. */
+  sealed interface Finishing extends MigrationState {
+    FinishRequest request();
+
     @Override
-    public String label() {
+    default String label() {
       return "FINISHING";
     }
   }
+
+  /**
+   * The migration waits for the stream to be quiet.
+   *
+   * @param trustsStream whether the copy then becomes writable without a final comparison
+   */
+  record Draining(FinishRequest request, boolean trustsStream) implements Finishing {}
+
+  /**
+   * The final comparison runs, because a quiet stream does not prove that it has delivered
+   * everything.
+   *
+   * @param repairedBefore the repairs of the final comparison that this one repeats, or 0
+   */
+  record Confirming(FinishRequest request, ComparisonProgress comparison, long repairedBefore)
+      implements Finishing {}
+
+  /** The final comparison has found no difference, and the stream gets a last look. */
+  record Confirmed(FinishRequest request) implements Finishing {}
 
   /**
    * Changes were missed, and nothing happens until an operator resynchronizes the copy.
@@ -71,9 +93,20 @@ sealed interface MigrationState {
   }
 
   /**
-   * An operator's request to finish.
+   * An operator's request to finish. It expires if it makes no progress, so that it cannot take
+   * effect when nobody expects it any more.
    *
    * @param quietSeconds how long the source must be without writes; at least 1
    */
-  record FinishRequest(long quietSeconds, Instant expires) {}
+  record FinishRequest(long quietSeconds, Instant expires) {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    static FinishRequest of(long quietSeconds, Instant now) {
+      return new FinishRequest(quietSeconds, now.plus(TIMEOUT).plusSeconds(quietSeconds));
+    }
+
+    FinishRequest renew(Instant now) {
+      return of(quietSeconds, now);
+    }
+  }
 }

@@ -7,9 +7,12 @@ import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.MigrationState.CatchingUp;
+import io.stillpoint.engine.migration.MigrationState.Confirmed;
+import io.stillpoint.engine.migration.MigrationState.Confirming;
 import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.engine.migration.MigrationState.Draining;
 import io.stillpoint.engine.migration.MigrationState.FinishRequest;
+import io.stillpoint.engine.migration.MigrationState.Finishing;
 import io.stillpoint.engine.migration.MigrationState.Stopped;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
@@ -32,6 +35,9 @@ final class MigrationWorker implements AutoCloseable {
 
   /** A source that refuses every cursor would otherwise be scanned forever. */
   private static final int MAX_FUTILE_RESTARTS = 3;
+
+  private static final String STILL_WRITTEN =
+      "The source is still being written to. Stop or fence its writers.";
 
   final Checkpoint checkpoint;
 
@@ -99,10 +105,10 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   private Duration advance() {
-    if (checkpoint.state() instanceof Draining draining
-        && context.now().isAfter(draining.request().expires())) {
-      checkpoint.refuseToFinish(
-          "The stream could not be drained in time. " + checkpoint.messages().problem());
+    if (checkpoint.state() instanceof Finishing finishing
+        && context.now().isAfter(finishing.request().expires())) {
+      refuseToFinish(
+          "The source could not be read to its end in time. " + checkpoint.messages().problem());
     }
     if (checkpoint.state() instanceof Stopped) {
       close();
@@ -128,8 +134,8 @@ final class MigrationWorker implements AutoCloseable {
     } else if (isDrained()) {
       if (checkpoint.state() instanceof CatchingUp) {
         checkpoint.completeCatchUp();
-      } else if (checkpoint.state() instanceof Draining draining) {
-        finish(draining.request());
+      } else if (checkpoint.state() instanceof Finishing finishing) {
+        finish(finishing);
         return FINISH_POLL_INTERVAL;
       }
     }
@@ -137,8 +143,18 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   private void poll() {
-    stream.poll(
-        table.key(), Deadline.after(SLICE), keys -> changes.add(keys, Deadline.after(SLICE)));
+    long changedPages = stream.changedPages();
+    try {
+      stream.poll(
+          table.key(), Deadline.after(SLICE), keys -> changes.add(keys, Deadline.after(SLICE)));
+    } finally {
+      // Also after a failure, because the shards that were read have moved on.
+      MigrationState state = checkpoint.state();
+      if (stream.changedPages() != changedPages
+          && (state instanceof Confirming || state instanceof Confirmed)) {
+        refuseToFinish(STILL_WRITTEN);
+      }
+    }
     checkpoint.reportProblem(stream.problem());
   }
 
@@ -189,23 +205,30 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   private void compare(ComparisonProgress progress, Deadline until) {
-    if (!acquireSlot()) {
-      return;
-    }
-    if (comparison == null) {
-      comparison = new SourceComparison(copy, transfer, progress);
-    }
-    if (comparison.step(until)) {
+    boolean complete = acquireSlot() && comparison(progress).step(until);
+    checkpoint.renewFinishRequest(context.now());
+    if (complete) {
       checkpoint.completeComparison(context.now());
       close();
     }
   }
 
-  private void finish(FinishRequest request) {
+  private SourceComparison comparison(ComparisonProgress progress) {
+    if (comparison == null) {
+      comparison = new SourceComparison(copy, transfer, progress, context.backends().clock());
+    }
+    return comparison;
+  }
+
+  private void finish(Finishing state) {
     if (stream.lastChange.isAfter(started.plus(LAST_CHANGES))) {
-      checkpoint.refuseToFinish("The source is still being written to. Stop or fence its writers.");
-    } else if (stream.isQuiet(request.quietSeconds())) {
-      makeWritable(request);
+      refuseToFinish(STILL_WRITTEN);
+    } else if (stream.isQuiet(state.request().quietSeconds())) {
+      if (state instanceof Draining draining && !draining.trustsStream()) {
+        checkpoint.beginFinalComparison(context.now());
+      } else {
+        makeWritable(state.request());
+      }
     }
   }
 
@@ -213,16 +236,27 @@ final class MigrationWorker implements AutoCloseable {
     SourceSettings settings =
         new SourceSettings(
             source, context.operations(), table.account(), table.name(), context.now());
+    copy.flush().note().ifPresent(settings.notes::add);
     // A disabled stream, or a shard that is not known yet, would look quiet too.
     stream.list();
     // The settings may have been slow to read.
     poll();
-    if (isDrained()
+    if (checkpoint.state() instanceof Finishing
+        && isDrained()
         && stream.isQuiet(request.quietSeconds())
         && context.now().isBefore(request.expires())) {
       writable = settings.toWritable(table, context.now());
+      if (checkpoint.state() instanceof Draining) {
+        settings.notes.add(
+            "Finished without a final comparison. Changes that the source's stream has withheld are missing.");
+      }
       checkpoint.recordFinish(settings.notes, context.now());
     }
+  }
+
+  private void refuseToFinish(String reason) {
+    checkpoint.refuseToFinish(reason);
+    close();
   }
 
   /** Releases what a scan holds. Another step may follow. */

@@ -5,14 +5,21 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.Cursor;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.model.StoredItem;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
@@ -29,17 +36,23 @@ import org.jspecify.annotations.Nullable;
 final class SourceComparison {
   private static final int BUCKETS = 1 << 17;
 
+  /** How far the source's clock may be ahead when its TTL deletes an item. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+
   private final TableData copy;
   private final ItemTransfer transfer;
   private final ComparisonProgress progress;
+  private final InstantSource clock;
   private final AtomicLongArray sums = new AtomicLongArray(BUCKETS);
   private final boolean lostSums;
   private Cursor summed = Cursor.START;
 
-  SourceComparison(TableData copy, ItemTransfer transfer, ComparisonProgress progress) {
+  SourceComparison(
+      TableData copy, ItemTransfer transfer, ComparisonProgress progress, InstantSource clock) {
     this.copy = copy;
     this.transfer = transfer;
     this.progress = progress;
+    this.clock = clock;
     lostSums = progress.extrasFrom() != null;
   }
 
@@ -109,6 +122,7 @@ final class SourceComparison {
     List<EntryKey> keys = List.copyOf(items.keySet());
     Map<EntryKey, @Nullable Entry> differing = new TreeMap<>();
     Map<Integer, Map<EntryKey, EntryKey>> ownersBySpace = new HashMap<>();
+    Set<EntryKey> expired = new HashSet<>();
     copy.lookUp(
         Spaces.ITEMS,
         keys,
@@ -116,6 +130,9 @@ final class SourceComparison {
           Entry item = items.get(keys.get(i));
           if (own == null || item == null || !own.value().equals(item.value())) {
             differing.put(keys.get(i), item);
+            if (own != null && item == null && isExpired(table, own)) {
+              expired.add(own.key());
+            }
           } else {
             WriteContributors.derive(
                 table,
@@ -139,6 +156,15 @@ final class SourceComparison {
               });
         });
     transfer.write(differing, true);
-    progress.addDifferences(differing.size());
+    // TTL goes on at a fenced source, so its deletions must not keep a migration from finishing.
+    progress.addDifferences(differing.size() - expired.size());
+  }
+
+  private boolean isExpired(TableDefinition table, Entry item) {
+    long now = clock.instant().plus(CLOCK_TOLERANCE).getEpochSecond();
+    return table
+        .setting(TimeToLive.SETTING)
+        .filter(ttl -> ExpiryIndex.isExpired(ttl, StoredItem.of(item), now))
+        .isPresent();
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +45,8 @@ final class StreamFollower {
 
   /** When this follower started, or last saw a client's change. */
   volatile Instant lastChange;
+
+  private final AtomicLong changedPages = new AtomicLong();
 
   StreamFollower(MigrationContext context, SourceTable source, Checkpoint checkpoint) {
     this.context = context;
@@ -165,6 +168,7 @@ final class StreamFollower {
                   context.now(),
                   key -> keys.add(SourceTable.key(schema, key)))) {
                 lastChange = context.now();
+                changedPages.incrementAndGet();
               }
             });
       } finally {
@@ -217,6 +221,11 @@ final class StreamFollower {
   boolean isAnchored() {
     return checkpoint.stream() != null
         && open().noneMatch(shard -> shard.status == Status.UNANCHORED);
+  }
+
+  /** Returns how many pages with a client's change this follower has read. */
+  long changedPages() {
+    return changedPages.get();
   }
 
   boolean isBehind() {

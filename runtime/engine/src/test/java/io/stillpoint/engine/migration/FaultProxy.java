@@ -35,6 +35,9 @@ final class FaultProxy implements DynamoDbTransport {
   /** The operations that fail with status 500. */
   volatile Set<String> failing = Set.of();
 
+  /** Whether the stream withholds its records, and returns empty pages. */
+  volatile boolean silent;
+
   /** DescribeStream omits the shards after this many. */
   volatile int listedShards = Integer.MAX_VALUE;
 
@@ -198,7 +201,7 @@ final class FaultProxy implements DynamoDbTransport {
       return error("TrimmedDataAccessException");
     }
     from = Math.max(from, shard.trimmed);
-    int to = happens("empty") ? from : Math.min(shard.records.size(), from + 1_000);
+    int to = silent || happens("empty") ? from : Math.min(shard.records.size(), from + 1_000);
     boolean repeats = from > shard.trimmed && happens("duplicate");
     return ok(
         "{'Records':"

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Migrations.Plan;
@@ -37,11 +40,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -66,7 +71,18 @@ class MigrationTest {
   /** The clock of the server that was started last. */
   private volatile TestClock clock;
 
-  private final TestBackend sourceBackend = TestBackend.inMemory();
+  /** Whether the source's database refuses to append to the change log, as a read-only one does. */
+  private volatile boolean sequencingFails;
+
+  private final TestBackend sourceBackend =
+      TestBackend.inMemory()
+          .around(
+              "commit",
+              (arguments, real) ->
+                  sequencingFails
+                          && ((Batch) arguments[0]).changes().get(0).space() == Spaces.STREAM
+                      ? CompletableFuture.failedFuture(new TransientException("read-only"))
+                      : real.get());
   private volatile boolean canFlush = true;
   private final TestBackend backend =
       TestBackend.inMemory().around("flush", (arguments, real) -> canFlush);
@@ -212,7 +228,11 @@ class MigrationTest {
   }
 
   private Summary finish() {
-    target.migrations.finish(ACCOUNT, "Orders", 1);
+    return finish(false);
+  }
+
+  private Summary finish(boolean trustStream) {
+    target.migrations.finish(ACCOUNT, "Orders", 1, trustStream);
     until("the request has ended", () -> !status().state().equals("FINISHING"));
     return status();
   }
@@ -246,7 +266,7 @@ class MigrationTest {
     awaitEqual();
     assertEquals(0, compare().differences());
     change(500);
-    assertEquals("FINISHED", finish().state());
+    assertEquals("FINISHED", finish(true).state());
     assertEquals(source.contents(), target.contents(), "[BKP-10/drained]");
   }
 
@@ -320,12 +340,107 @@ class MigrationTest {
     AtomicInteger rounds = new AtomicInteger();
     proxy.afterCall = operation -> change(rounds.incrementAndGet() % 50);
 
-    Summary refused = finish();
+    Summary refused = finish(true);
 
     assertEquals("FOLLOWING", refused.state(), "[BKP-10/quiet]");
     assertContains("still being written", refused.notes().get(0));
     target.migrations.abort(ACCOUNT, "Orders");
     assertEquals("{'TableNames':[]}", target.client.ok("ListTables", "{}"));
+  }
+
+  @Test
+  void findsWhatASilentStreamHasWithheld() {
+    start(0);
+    compare();
+    assertTrue(status().comparisonTime().toSeconds() > 0);
+    proxy.silent = true;
+    IntStream.range(0, 5).forEach(this::change);
+
+    assertEquals("FINISHED", finish().state());
+
+    assertEquals(source.contents(), target.contents(), "[BKP-10/silent]");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusesToFinishIfWritesResumeDuringTheComparison(boolean silent) {
+    start(0);
+    compare();
+    proxy.silent = silent;
+    put(1, "last");
+    AtomicInteger rounds = new AtomicInteger();
+    proxy.afterCall =
+        operation -> {
+          if (operation.equals("Scan")) {
+            put(1, "round" + rounds.incrementAndGet());
+          }
+        };
+
+    Summary refused = finish();
+
+    assertEquals("FOLLOWING", refused.state());
+    assertContains("writers", refused.notes().get(0));
+  }
+
+  @Test
+  @Tag("slow")
+  void resumesTheFinalComparisonAfterARestart() {
+    start(40);
+    awaitState("FOLLOWING");
+    proxy.silent = true;
+    change(1);
+    target.migrations.finish(ACCOUNT, "Orders", 1, false);
+    until(
+        "part is compared",
+        () -> status().progress().done() > 0 && status().progress().done() < ITEMS);
+
+    restart(Duration.ZERO, () -> {});
+
+    awaitState("FINISHED");
+    assertEquals(source.contents(), target.contents());
+  }
+
+  @Test
+  @Tag("DDB-6")
+  void streamThatCannotDeliverFailsInsteadOfLookingEmpty() {
+    String arn = TestEngine.text(source.engine.describe("Orders"), "LatestStreamArn");
+    List<String> reads =
+        values("ShardId", source.client.ok("DescribeStream", "{'StreamArn':'" + arn + "'}"))
+            .map(
+                "{'StreamArn':'%s','ShardId':'%%s','ShardIteratorType':'LATEST'}".formatted(arn)
+                    ::formatted)
+            .flatMap(
+                request -> values("ShardIterator", source.client.ok("GetShardIterator", request)))
+            .map("{'ShardIterator':'%s'}"::formatted)
+            .toList();
+    sequencingFails = true;
+    reads.forEach(read -> assertContains("'Records':[]", source.client.ok("GetRecords", read)));
+
+    put(1, "pending");
+
+    reads.forEach(read -> assertEquals(503, source.client.send("GetRecords", read).status()));
+    sequencingFails = false;
+    assertEquals(
+        1,
+        reads.stream()
+            .flatMap(read -> values("eventName", source.client.ok("GetRecords", read)))
+            .count());
+  }
+
+  private static Stream<String> values(String member, String json) {
+    return Pattern.compile("'" + member + "':'([^']*)")
+        .matcher(json)
+        .results()
+        .map(m -> m.group(1));
+  }
+
+  @Test
+  void healthNamesAMigrationThatIsBehind() {
+    start(1);
+    Result copying = new MigrationMonitor(target.migrations).execute();
+    assertEquals(Result.Status.OK, copying.getStatus());
+    assertContains("'Orders' is COPYING", copying.toString());
   }
 
   @Test
@@ -339,7 +454,7 @@ class MigrationTest {
     IntStream.range(0, 20).forEach(this::change);
 
     for (int attempt = 0; attempt < 2; attempt++) {
-      target.migrations.finish(ACCOUNT, "Orders", 1);
+      target.migrations.finish(ACCOUNT, "Orders", 1, true);
       until(
           "the request has ended",
           () -> {
@@ -352,7 +467,7 @@ class MigrationTest {
     assertContains("no child", status().notes().get(0));
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
     proxy.listedShards = 5;
-    assertEquals("FINISHED", finish().state());
+    assertEquals("FINISHED", finish(true).state());
     assertEquals(source.contents(), target.contents());
   }
 
@@ -510,7 +625,7 @@ class MigrationTest {
     assertEquals("STOPPED", stopped.state(), "[BKP-10/gap]");
     assertContains(problem, stopped.problem());
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
-    assertThrows(AdminException.class, this::finish);
+    assertThrows(AdminException.class, () -> finish());
     if (gap.equals("disabled")) {
       setStream(true, () -> {});
     }

@@ -28,6 +28,11 @@ final class MigrationMutants {
                 "boolean isQuiet(long seconds) {",
                 "boolean isQuiet(long seconds) { if (seconds > 0) { return true; }"),
         Mutant.ofEngine(
+                "a migration takes a silent stream for a quiet source",
+                TEST + "findsWhatASilentStreamHasWithheld",
+                "BKP-10/silent")
+            .edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false"),
+        Mutant.ofEngine(
                 "a migration misses unreported trimming",
                 TEST + "noticesTrimmingThatTheSourceDoesNotReport",
                 "BKP-10/gap")

@@ -51,6 +51,9 @@ public final class StreamReader {
   private final StreamDefinition stream;
   private LogHead head;
 
+  /** Whether the log is known to have every write that was acknowledged before the request. */
+  private boolean caughtUp;
+
   /**
    * A page of records.
    *
@@ -68,7 +71,7 @@ public final class StreamReader {
     this.ref = ref;
     now = sequencer.clock().instant();
     try {
-      sequencer.catchUp(log, Deadline.after(SEQUENCING_BUDGET));
+      caughtUp = sequencer.catchUp(log, Deadline.after(SEQUENCING_BUDGET));
     } catch (TransientException e) {
       LOG.debug("Reading {} without its latest records: {}", ref.arn(), e.getMessage());
     }
@@ -148,12 +151,17 @@ public final class StreamReader {
   }
 
   private long latestPosition() {
+    requireCaughtUp();
+    return Chunk.firstPosition(endChunk());
+  }
+
+  private void requireCaughtUp() {
     if (!sequencer.catchUp(log, log.deadlines().get())) {
       throw ClientMessages.retryable(
           "The stream has not caught up with its table. Send the request again.");
     }
     head = log.head();
-    return Chunk.firstPosition(endChunk());
+    caughtUp = true;
   }
 
   private long positionAt(Instant timestamp) {
@@ -232,7 +240,8 @@ public final class StreamReader {
   }
 
   /**
-   * Reads the records at an iterator. The page can be empty even if later records exist.
+   * Reads the records at an iterator. The page can be empty even if later records exist in the log,
+   * but never because writes are waiting to be sequenced: if that fails, so does this method.
    *
    * @param maxBytes only the first record may exceed this size
    */
@@ -263,6 +272,10 @@ public final class StreamReader {
         }
         next = chunk.end();
       }
+    }
+    if (records.isEmpty() && !isBeforeEnd(next) && !caughtUp && !span().isClosed()) {
+      requireCaughtUp();
+      return read(from, limit, maxBytes);
     }
     return page(shard, records, next);
   }
