@@ -34,6 +34,7 @@ import io.stillpoint.console.health.HealthCheckCommand;
 import io.stillpoint.console.key.KeyCreate;
 import io.stillpoint.console.key.KeyList;
 import io.stillpoint.console.key.KeyRevoke;
+import io.stillpoint.console.key.MasterKeyConfirm;
 import io.stillpoint.console.key.MasterKeyRotate;
 import io.stillpoint.console.migration.MigrationAbort;
 import io.stillpoint.console.migration.MigrationCompare;
@@ -113,6 +114,7 @@ public final class GogoCommands {
           KeyCreate.class,
           KeyList.class,
           KeyRevoke.class,
+          MasterKeyConfirm.class,
           MasterKeyRotate.class,
           MigrationAbort.class,
           MigrationCompare.class,

@@ -41,6 +41,10 @@ abstract class MigrationCommand extends ShellCommand {
             "The migration of '"
                 + table
                 + "' has stopped. Remove the cause, and run migration:resync.");
+      } else if (migration.state().equals("UNCONFIRMED")) {
+        throw CommandException.failedWithOutput(
+            render(List.of(migration)),
+            "This server does not run the migration of '" + table + "'.");
       }
       String line =
           "%s %s: %s, lag %s. %s"

@@ -11,6 +11,7 @@ import io.stillpoint.engine.backup.snapshot.SnapshotSource;
 import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -34,6 +35,7 @@ public record BackupContext(
     ControlPlane control,
     SnapshotSource snapshots,
     BackupStores stores,
+    RecordSigner signer,
     Duration checkpointInterval,
     StepListener<BackupStep> onStep) {
   public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backup;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.backup.files.BackupInfo;
+import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.json.JsonFields;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -183,6 +185,18 @@ public record BackupJob(
         origin,
         items,
         bytes);
+  }
+
+  /** Returns what needs a signature. Stores and buckets do not: the configuration defines them. */
+  Optional<SensitiveRecord> sensitivePart() {
+    String path = get(Parameter.PATH);
+    if (path == null) {
+      return Optional.empty();
+    }
+    JsonWriter out = new JsonWriter().object().member("account", table.account());
+    out.member("table", table.name()).member("tableId", table.id().toString());
+    out.member("path", path).member("format", get(Parameter.FORMAT));
+    return Optional.of(new SensitiveRecord("import/" + id, out.endObject().toBytes().utf8()));
   }
 
   Bytes encode() {

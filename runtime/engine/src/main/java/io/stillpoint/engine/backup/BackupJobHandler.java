@@ -8,6 +8,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.backup.JobStatus.State;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.store.BackupException;
+import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -15,6 +16,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
@@ -75,12 +77,17 @@ abstract class BackupJobHandler implements JobHandler {
     BackupJob stored = context.jobs().find(job.id()).orElseThrow();
     if (stored.status().isFinished()) {
       onFinished();
+      stored.sensitivePart().ifPresent(record -> context.signer().revoke(record.key()));
       return new Step.Done(Bytes.EMPTY);
     }
     boolean stopping = stored.status().state() == State.STOPPING;
     if (!started || stopping) {
+      if (!stopping) {
+        requireSigned(stored);
+      }
       job = context.jobs().save(stored, stored.status().withNextAttempt());
-      started = true;
+      // A job can be stopped without a signature, but its record must then never be run.
+      started = !stopping;
     } else if (stored.revision() != job.revision()) {
       throw new TransientException("Another server has taken over the job.");
     }
@@ -92,6 +99,14 @@ abstract class BackupJobHandler implements JobHandler {
       step = handleFailure(e, stopping);
     }
     return step instanceof Step.More ? new Step.More(position()) : step;
+  }
+
+  /** Leaves the job to a later retry or another server, without using up an attempt. */
+  private void requireSigned(BackupJob stored) {
+    Optional<String> problem = stored.sensitivePart().flatMap(context.signer()::findProblem);
+    if (problem.isPresent()) {
+      throw new JobDeclinedException(problem.get());
+    }
   }
 
   /** Returns the runner's checkpoint. By default it only shows that the job advances. */

@@ -22,6 +22,7 @@ import io.stillpoint.engine.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -45,6 +46,7 @@ import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -106,6 +108,7 @@ public final class BackupService implements AutoCloseable {
       @Reference ControlPlane control,
       @Reference SnapshotSource snapshots,
       @Reference BackupStores stores,
+      @Reference RecordSigner signer,
       @Reference SettingsSource settings) {
     this(
         new BackupContext(
@@ -115,6 +118,7 @@ public final class BackupService implements AutoCloseable {
             control,
             snapshots,
             stores,
+            signer,
             BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
             StepListener.none()),
         settings,
@@ -132,6 +136,7 @@ public final class BackupService implements AutoCloseable {
             context.control().changeLogs(),
             context.stores());
     sources = new ItemSources(context, continuous);
+    context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
     runner =
         new JobRunner<>(
             context.registry(),
@@ -311,6 +316,7 @@ public final class BackupService implements AutoCloseable {
     storeCalls
         .call(Deadline.after(SOURCE_WAIT), () -> sources.open(job))
         .ifPresent(ItemSource::close);
+    job.sensitivePart().ifPresent(record -> context.signer().sign(List.of(record)));
     // Queue first: a job without a table fails, but a table without a job would stay CREATING.
     jobs().submit(job);
     try {

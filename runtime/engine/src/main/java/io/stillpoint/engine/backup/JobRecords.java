@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
@@ -88,6 +89,11 @@ public final class JobRecords {
         .flatMap(queued -> current(queued).stream())
         .filter(job -> !job.status().isFinished())
         .toList();
+  }
+
+  /** Returns what needs a signature in the unfinished jobs. */
+  List<SensitiveRecord> sensitiveParts() {
+    return active(job -> true).stream().flatMap(job -> job.sensitivePart().stream()).toList();
   }
 
   /** Returns the unfinished and the retained jobs, oldest first. */

@@ -291,6 +291,11 @@ public final class InstanceIdentities {
     }
   }
 
+  /** Returns this server's cluster ID, as {@link ClusterIdentity#id} does. */
+  public String clusterId(Deadline deadline) {
+    return cluster.id(deadline);
+  }
+
   /** Returns whether an instance holds tables, or a metadata store that has been used. */
   public boolean isUsed(String instance) {
     return used.contains(instance);

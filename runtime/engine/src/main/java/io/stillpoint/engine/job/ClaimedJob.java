@@ -39,6 +39,9 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   /** Whether a step has failed. The handler may then be inconsistent, so it runs no more steps. */
   private boolean failed;
 
+  /** Whether the failure was a {@link JobDeclinedException}. */
+  private boolean declined;
+
   private volatile String problem = "";
 
   /** Whether the job is blocked, and therefore exempt from the runner's concurrency limit. */
@@ -82,6 +85,10 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
       }
     } catch (StorageException | ServiceException e) {
       LOG.info("Job {} will be retried: {}", id(), e.getMessage());
+      next = handleFailure(stepping, Throwables.message(e));
+    } catch (JobDeclinedException e) {
+      LOG.info("Job {} is left to other servers: {}", id(), e.getMessage());
+      declined = true;
       next = handleFailure(stepping, Throwables.message(e));
     } catch (RuntimeException | Error e) {
       // Also catch Error: without another run, the job would stall and keep its slot forever.
@@ -234,9 +241,10 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */
   private @Nullable Duration releaseForRetry() {
     if (save() != null) {
-      Duration delay = runner.retryDelay(id());
+      Duration delay = declined ? JobRunner.POLL_INTERVAL : runner.retryDelay(id());
       if (release(delay)) {
-        runner.onReleased(this, status(), delay);
+        // Every other server polls once between the two times of a declined job.
+        runner.onReleased(this, status(), declined ? delay.multipliedBy(2) : delay);
       } else {
         runner.onFinished(this);
       }

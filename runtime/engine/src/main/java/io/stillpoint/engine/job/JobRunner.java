@@ -45,8 +45,9 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   /** Minimum delay before a failed operation is retried. */
   static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
   private static final Backoff BACKOFF = new Backoff(RETRY_DELAY, POLL_INTERVAL);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration FAILURE_RETENTION = Duration.ofMinutes(1);

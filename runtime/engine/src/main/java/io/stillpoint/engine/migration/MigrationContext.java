@@ -4,6 +4,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.item.write.Commits;
@@ -33,6 +34,7 @@ record MigrationContext(
     ControlPlane control,
     TableOperations operations,
     DynamoDbTransport transport,
+    RecordSigner signer,
     Executor polls,
     Executor pages) {
 

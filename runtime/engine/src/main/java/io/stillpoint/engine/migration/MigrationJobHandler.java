@@ -3,14 +3,17 @@ package io.stillpoint.engine.migration;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.MigrationState.Copying;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +73,9 @@ final class MigrationJobHandler implements JobHandler {
 
   private Step open() {
     LocatedTable table = target.locate(context).orElse(null);
+    if (table == null || !table.definition().isMigrating()) {
+      context.signer().revoke(SourceRecord.key(target.id()));
+    }
     if (table == null) {
       return new Step.Done(Bytes.EMPTY);
     } else if (!table.definition().isMigrating()) {
@@ -81,8 +87,22 @@ final class MigrationJobHandler implements JobHandler {
     } else if (table.definition().status() == TableStatus.CREATING) {
       return new Step.Blocked(Bytes.EMPTY, BACKOFF.initial());
     }
+    requireSigned(table.definition());
     copy = context.alter(table, table.definition());
+    // The worker uses the definition that the database has returned.
+    requireSigned(copy.copy().definition());
     return new Step.Queued(Duration.ZERO);
+  }
+
+  /**
+   * Declines the job if its source is not signed, because another server may have the right master
+   * key.
+   */
+  private void requireSigned(TableDefinition table) {
+    Optional<String> problem = context.signer().findProblem(SourceRecord.of(table));
+    if (problem.isPresent()) {
+      throw new JobDeclinedException(problem.get());
+    }
   }
 
   private Step advance(MigrationWorker current) {

@@ -8,6 +8,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobHandler;
@@ -20,6 +22,7 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -65,6 +68,7 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
       ControlPlane control,
       TableOperations operations,
       DynamoDbTransport transport,
+      RecordSigner signer,
       Duration lease) {
     long affordablePages = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PAGE;
     steps = Scheduler.elastic(backends.clock(), "migration", STEP_THREADS);
@@ -74,8 +78,11 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
             backends.clock(),
             "migration-page",
             (int) Math.max(2, Math.min(POLL_THREADS, affordablePages)));
-    context = new MigrationContext(backends, tables, control, operations, transport, polls, pages);
+    context =
+        new MigrationContext(
+            backends, tables, control, operations, transport, signer, polls, pages);
     runner = new JobRunner<>(tables.registry(), this, steps, lease);
+    signer.register(QUEUE, this::sources);
     instanceListener = instance -> runner.wake();
     backends.services().addListener(instanceListener);
     control.transitions().onMigrating(table -> steps.schedule(() -> submit(table), Duration.ZERO));
@@ -106,6 +113,22 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
           .map(Target::of)
           .toList();
     }
+  }
+
+  private List<SensitiveRecord> sources() {
+    List<SensitiveRecord> sources = new ArrayList<>();
+    for (Target target : targets()) {
+      try {
+        target
+            .locate(context)
+            .map(LocatedTable::definition)
+            .filter(TableDefinition::isMigrating)
+            .ifPresent(copy -> sources.add(SourceRecord.of(copy)));
+      } catch (StorageException | ServiceException e) {
+        LOG.debug("The migration of '{}' is listed as unavailable instead", target.name(), e);
+      }
+    }
+    return sources;
   }
 
   @Override

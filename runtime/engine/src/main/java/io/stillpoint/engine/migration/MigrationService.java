@@ -15,6 +15,8 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -66,10 +68,11 @@ public final class MigrationService implements Migrations, AutoCloseable {
       @Reference TableDirectory tables,
       @Reference ControlPlane control,
       @Reference TableOperations operations,
+      @Reference RecordSigner signer,
       @Reference JobMonitor monitor) {
     this(
         new MigrationJobs(
-            backends, tables, control, operations, onFirstUse(bundle), MigrationJobs.LEASE),
+            backends, tables, control, operations, onFirstUse(bundle), signer, MigrationJobs.LEASE),
         monitor);
   }
 
@@ -102,6 +105,13 @@ public final class MigrationService implements Migrations, AutoCloseable {
     if (tables.stream().anyMatch(table -> table.copy() == null)) {
       return plans;
     }
+    List<SensitiveRecord> sources =
+        tables.stream().map(table -> SourceRecord.of(requireNonNull(table.copy()))).toList();
+    run(
+        () -> {
+          context.signer().sign(sources);
+          return sources;
+        });
     List<String> created = new ArrayList<>();
     for (Planned table : tables) {
       TableDefinition copy = requireNonNull(table.copy());
@@ -177,6 +187,11 @@ public final class MigrationService implements Migrations, AutoCloseable {
         reports.stream().filter(each -> Target.of(each.job()).id().equals(table.id())).findAny();
     String problem =
         report.map(each -> each.describe(messages.problem())).orElse(messages.problem());
+    String state = table.isMigrating() ? checkpoint.state().label() : "FINISHED";
+    Optional<String> unsigned =
+        table.isMigrating()
+            ? context.signer().findProblem(SourceRecord.of(table))
+            : Optional.empty();
     Duration lag = since(requireNonNullElse(checkpoint.backlog().synced(), table.created()));
     return Optional.of(
         new Summary(
@@ -184,13 +199,13 @@ public final class MigrationService implements Migrations, AutoCloseable {
             table.name(),
             copy.instance(),
             messages.source(),
-            table.isMigrating() ? checkpoint.state().label() : "FINISHED",
+            unsigned.isPresent() ? "UNCONFIRMED" : state,
             progress(checkpoint, table.isMigrating()),
             table.isMigrating() ? lag : Duration.ZERO,
             Optional.ofNullable(checkpoint.compared()),
             checkpoint.differences(),
             comparisonTime(table, checkpoint),
-            table.isMigrating() ? problem : "",
+            table.isMigrating() ? unsigned.orElse(problem) : "",
             table.isMigrating() && report.filter(JobMonitor.Report::isStalled).isPresent(),
             messages.notes()));
   }

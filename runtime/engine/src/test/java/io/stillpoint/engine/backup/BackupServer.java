@@ -22,6 +22,7 @@ import io.stillpoint.engine.backup.files.Digests;
 import io.stillpoint.engine.backup.snapshot.SnapshotSource;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.backup.BackupOperations;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
@@ -65,6 +66,7 @@ final class BackupServer implements AutoCloseable {
   final BackupAdmin backups;
   final JobAdmin jobs;
   final KeyRing keys;
+  final RecordSignatures signatures;
 
   /** Saves only when a test runs it. */
   final StateSaver saver;
@@ -93,6 +95,8 @@ final class BackupServer implements AutoCloseable {
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     BackupStores stores =
         BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);
+    keys = TestKeys.ring(engine.registry, folder.resolve("keys"));
+    signatures = new RecordSignatures(keys);
     context =
         new BackupContext(
             engine.backends,
@@ -101,6 +105,7 @@ final class BackupServer implements AutoCloseable {
             engine.control,
             source,
             stores,
+            signatures,
             // A checkpoint follows every batch.
             Duration.ZERO,
             StepListeners.of(
@@ -111,7 +116,6 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, settings, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    keys = TestKeys.ring(engine.registry, folder.resolve("keys"));
     saver = new StateSaver(engine.backends, engine.registry, service, keys);
     recovery =
         new DisasterRecoveryAdmin(service, operations, engine.operations, engine.registry, keys);

@@ -18,9 +18,12 @@ import io.stillpoint.engine.backup.files.ImportReader;
 import io.stillpoint.engine.backup.files.ItemSource;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -290,6 +293,35 @@ class ImportExportTest extends BackupFixture {
     return server.backups.importTable(
         new Backups.ImportRequest(
             ACCOUNT, table, source, definition.replace('\'', '"'), null, null));
+  }
+
+  @Test
+  @Tag("OPS-5")
+  void importsNoLocalPathThatWasPlantedInTheDatabase() throws IOException {
+    String real = importInShell("Real", write("real.json", LINE), "{" + BackupServer.SCHEMA + "}");
+    server.awaitIdle();
+    BackupJob template = server.service.jobs().find(real).orElseThrow();
+    BackupJob planted =
+        server
+            .service
+            .newJob(BackupJob.Kind.IMPORT, template.table())
+            .with(BackupJob.Parameter.FORMAT, template.get(BackupJob.Parameter.FORMAT))
+            .with(BackupJob.Parameter.PATH, write("secret.json", LINE).toString());
+
+    server.service.start(planted);
+
+    try (JobMonitor monitor = new JobMonitor(server.engine.registry)) {
+      Waits.await(
+          "the job has been tried",
+          () ->
+              !monitor.check(JobRecords.QUEUE).isEmpty()
+                  || server.service.jobs().active(job -> true).isEmpty());
+      assertContains("is not signed", monitor.check(JobRecords.QUEUE).toString());
+    }
+    List<SensitiveRecord> waiting = server.signatures.unconfirmed();
+    assertContains("secret.json", waiting.get(0).content());
+    server.signatures.confirm(waiting);
+    assertEquals(List.of(), server.signatures.unconfirmed());
   }
 
   /** The shell's import stops at the first error. */

@@ -3,6 +3,7 @@ package io.stillpoint.engine.migration;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,9 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
+import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobMonitor;
@@ -28,7 +32,9 @@ import io.stillpoint.engine.migration.client.DynamoDbTransport;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
+import io.stillpoint.format.table.TableMigration;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,11 +47,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,6 +75,9 @@ class MigrationTest {
   private static final String STREAM =
       "'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'}";
   private static final int ITEMS = 120;
+
+  /** All servers share the master key, which the first migration generates. */
+  @TempDir static Path keys;
 
   /** The clock of the server that was started last. */
   private volatile TestClock clock;
@@ -95,12 +106,20 @@ class MigrationTest {
     final EngineService requests;
     final Client client;
     final JobMonitor monitor;
+    final KeyRing ring;
+    final RecordSignatures signatures;
     final MigrationService migrations;
+
+    final Set<DynamoDbTransport.Address> addresses = ConcurrentHashMap.newKeySet();
 
     /** Runs after this server has received the answer to an operation. */
     volatile Consumer<String> afterCall = operation -> {};
 
     Server(TestBackend backend, Duration lease, Duration skipped) {
+      this(backend, lease, skipped, keys);
+    }
+
+    Server(TestBackend backend, Duration lease, Duration skipped, Path keyFolder) {
       engine = TestEngine.on(backend);
       engine.clock.advance(skipped);
       clock = engine.clock;
@@ -116,8 +135,11 @@ class MigrationTest {
               settings);
       client = new Client(requests);
       monitor = new JobMonitor(engine.registry);
+      ring = TestKeys.ring(engine.registry, keyFolder);
+      signatures = new RecordSignatures(ring);
       DynamoDbTransport transport =
           (address, operation, body, maxBytes) -> {
+            addresses.add(address);
             DynamoDbTransport.Reply reply = proxy.send(address, operation, body, maxBytes);
             afterCall.accept(operation.substring(operation.indexOf('.') + 1));
             return reply;
@@ -130,6 +152,7 @@ class MigrationTest {
                   engine.control,
                   engine.operations,
                   transport,
+                  signatures,
                   lease),
               monitor);
     }
@@ -243,6 +266,15 @@ class MigrationTest {
     target.close();
     meanwhile.run();
     target = new Server(backend, Duration.ofMinutes(1), skipped.plus(downtime));
+  }
+
+  /** Changes the table's definition in the database. */
+  private static void alter(TestEngine engine, UnaryOperator<TableDefinition> change) {
+    TableLocator locator = engine.tables.locator();
+    Deadline deadline = TestEngine.deadline();
+    TableRegistration row = engine.registry.find(ACCOUNT, "Orders", deadline).orElseThrow();
+    LocatedTable table = locator.locate(row, deadline).orElseThrow();
+    locator.alter(table, change.apply(table.definition()), deadline);
   }
 
   private static void assertContains(String expected, String actual) {
@@ -528,12 +560,8 @@ class MigrationTest {
     assertEquals(state, status().state());
 
     // A swap to a backend with another scan order has this effect on cursors.
-    TableLocator locator = source.engine.tables.locator();
-    Deadline deadline = TestEngine.deadline();
-    TableRegistration row = source.engine.registry.find(ACCOUNT, "Orders", deadline).orElseThrow();
-    LocatedTable table = locator.locate(row, deadline).orElseThrow();
     TableLineage moved = new TableLineage(0, System.currentTimeMillis(), false);
-    locator.alter(table, table.definition().withSwap(null, moved), deadline);
+    alter(source.engine, table -> table.withSwap(null, moved));
     IntStream.range(0, 10).forEach(this::change);
 
     awaitEqual();
@@ -775,6 +803,79 @@ class MigrationTest {
     int scans = proxy.calls.get("Scan");
     awaitEqual();
     assertEquals(scans, proxy.calls.get("Scan"));
+  }
+
+  @Test
+  @Tag("OPS-5")
+  void contactsNoSourceThatWasChangedInTheDatabase() {
+    start(0);
+    awaitEqual();
+    var planted =
+        new TableMigration(
+            "http://thief", "http://thief", "r", "file:/secret", "env:A", "Orders", 0, "");
+
+    alter(target.engine, table -> table.with(TableMigration.SETTING, planted));
+
+    BooleanSupplier contacted = () -> target.addresses.toString().contains("thief");
+    until(
+        "the job has read the definition",
+        () ->
+            contacted.getAsBoolean()
+                || target.monitor.check(MigrationJobs.QUEUE).toString().contains("was changed"));
+    assertFalse(contacted.getAsBoolean(), "[OPS-5/signed]");
+    assertEquals("UNCONFIRMED", status().state());
+    assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
+    assertContains("file:/secret", target.signatures.unconfirmed().get(0).content());
+    target.migrations.abort(ACCOUNT, "Orders");
+  }
+
+  @Test
+  @Tag("OPS-5")
+  @Tag("slow")
+  void waitsForConfirmationWithoutASignatureAndSurvivesARotation() {
+    start(0);
+    awaitEqual();
+    // An earlier version has stored no signature.
+    target.signatures.revoke(SourceRecord.key(target.engine.open("Orders").id()));
+    restart(Duration.ZERO, () -> change(1));
+    assertContains("masterkey:confirm", awaitState("UNCONFIRMED").problem());
+    assertEquals(Set.of(), target.addresses);
+
+    target.signatures.confirm(target.signatures.unconfirmed());
+    List<String> before = target.ring.rotation().fingerprints();
+    target.ring.rotate(fingerprint -> List.of());
+
+    assertFalse(target.ring.rotation().fingerprints().containsAll(before));
+    restart(Duration.ZERO, () -> change(2));
+    awaitEqual();
+  }
+
+  @Test
+  @Tag("slow")
+  void leavesItsJobToAServerWithTheMasterKey(@TempDir Path empty) {
+    start(0);
+    awaitEqual();
+    target.close();
+    try (Server keyless = new Server(backend, Duration.ofMinutes(1), Duration.ZERO, empty)) {
+      await(
+          "the job was tried",
+          () ->
+              keyless
+                  .monitor
+                  .check(MigrationJobs.QUEUE)
+                  .toString()
+                  .contains("same keys/master.key"));
+      Request second =
+          new Request(
+              ACCOUNT, List.of("Orders"), "Second", "", "http://source", "", "", "", "", 0, "");
+      assertContains(
+          "same keys/master.key",
+          assertThrows(AdminException.class, () -> keyless.migrations.start(second)).getMessage());
+
+      target = new Server(backend, Duration.ofMinutes(1), Duration.ZERO);
+      change(1);
+      awaitEqual();
+    }
   }
 
   @Test

@@ -33,6 +33,14 @@ final class MigrationMutants {
                 "BKP-10/silent")
             .edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false"),
         Mutant.ofEngine(
+                "a signature covers any content",
+                TEST + "contactsNoSourceThatWasChangedInTheDatabase",
+                "OPS-5/signed")
+            .edit(
+                "dynamodb/auth/RecordSignatures.java",
+                "!signature.digest().equals(record.digest())",
+                "false"),
+        Mutant.ofEngine(
                 "a migration misses unreported trimming",
                 TEST + "noticesTrimmingThatTheSourceDoesNotReport",
                 "BKP-10/gap")

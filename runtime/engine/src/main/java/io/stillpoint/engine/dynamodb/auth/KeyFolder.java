@@ -48,6 +48,23 @@ record KeyFolder(Path folder, SettingsSource settings) {
     }
   }
 
+  /** Returns whether the master key or, in a rotation, the new one has made a signature. */
+  boolean hasSigned(StoredSignature signature) {
+    try {
+      // First, because the end of a rotation renames the new key.
+      if (newMasterKey().filter(next -> next.hasSigned(signature)).isPresent()) {
+        return true;
+      }
+    } catch (IOException e) {
+      // An unreadable new key must not hide the current one.
+    }
+    try {
+      return masterKey().hasSigned(signature);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Reads the key that is to replace the master key, if there is one. */
   Optional<MasterKey> newMasterKey() throws IOException {
     Path file = folder.resolve(NEW_MASTER_KEY);

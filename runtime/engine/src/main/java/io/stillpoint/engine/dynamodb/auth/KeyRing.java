@@ -6,6 +6,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.SignaturePolicy;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -68,6 +70,7 @@ public final class KeyRing {
       Optional<String> refusal) {}
 
   private final KeyRows rows;
+  private final SignatureRows signatures;
   private final KeyFolder folder;
   private final MasterKeyRotation rotation;
   private final StartOptions options;
@@ -96,8 +99,9 @@ public final class KeyRing {
   KeyRing(NameRegistry registry, KeyFolder folder, StartOptions options) {
     this.options = options;
     rows = new KeyRows(registry);
+    signatures = new SignatureRows(new Metadata(registry));
     this.folder = folder;
-    rotation = new MasterKeyRotation(rows, folder);
+    rotation = new MasterKeyRotation(rows, signatures, folder);
   }
 
   public MasterKeyRotation rotation() {
@@ -220,6 +224,23 @@ public final class KeyRing {
         deadline -> {
           revoked.addAll(ids);
           return Set.copyOf(revoked);
+        });
+  }
+
+  SignatureRows signatures() {
+    return signatures;
+  }
+
+  /**
+   * Runs an action with the master key, which is generated if necessary. This server does not end a
+   * rotation meanwhile, so its next refresh converts what the action stores.
+   */
+  void withMasterKey(Consumer<MasterKey> action) {
+    locked(
+        deadline -> {
+          MasterKey master = sharedMasterKey(load(deadline));
+          action.accept(master);
+          return master;
         });
   }
 

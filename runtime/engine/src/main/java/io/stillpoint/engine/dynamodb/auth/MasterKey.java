@@ -6,19 +6,23 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts the secrets of access keys with AES-256-GCM. They cannot be hashed instead, because
- * verifying a signature needs the secret itself. Immutable.
+ * verifying a signature needs the secret itself. Also signs sensitive records, with HMAC-SHA256.
+ * Immutable.
  */
 final class MasterKey {
   private static final int MIN_LENGTH = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
+  private static final String HMAC = "HmacSHA256";
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final SecretReference reference;
@@ -53,6 +57,27 @@ final class MasterKey {
   /** Returns the key with its secret encrypted under another master key. */
   StoredKey reencrypt(StoredKey key, MasterKey next) throws IOException {
     return next.encrypt(key, secret(key));
+  }
+
+  StoredSignature sign(StoredSignature signature) {
+    // A derived key, so that no key serves two algorithms.
+    byte[] key = hmac(aes.getEncoded(), Bytes.utf8("record signature"));
+    return signature.withMac(Bytes.wrap(hmac(key, signature.signedData())).hex());
+  }
+
+  boolean hasSigned(StoredSignature signature) {
+    return MessageDigest.isEqual(
+        Bytes.utf8(sign(signature).mac()).array(), Bytes.utf8(signature.mac()).array());
+  }
+
+  private static byte[] hmac(byte[] key, Bytes data) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(key, HMAC));
+      return mac.doFinal(data.array());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("This Java runtime lacks " + HMAC, e);
+    }
   }
 
   /** Returns the text of a new master key. */

@@ -7,19 +7,23 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Encrypts the access keys under a new master key, one row at a time. A server that has both master
- * keys can read every row meanwhile. The first row commits the rotation: any server that sees it
- * converts the others, so a crash or a concurrently created key leaves none behind.
+ * Encrypts the access keys and signs the sensitive records under a new master key, one row at a
+ * time. A server that has both master keys can read every row meanwhile. The first row commits the
+ * rotation: any server that sees it converts the others, so a crash or a concurrently created key
+ * leaves none behind.
  */
 public final class MasterKeyRotation {
   private final KeyRows rows;
+  private final SignatureRows signatures;
   private final KeyFolder folder;
 
-  MasterKeyRotation(KeyRows rows, KeyFolder folder) {
+  MasterKeyRotation(KeyRows rows, SignatureRows signatures, KeyFolder folder) {
     this.rows = rows;
+    this.signatures = signatures;
     this.folder = folder;
   }
 
@@ -35,10 +39,12 @@ public final class MasterKeyRotation {
     return found;
   }
 
-  /** Converts the first key, unless {@code lacking} names servers that lack the new master key. */
+  /** Converts the first row, unless {@code lacking} names servers that lack the new master key. */
   void begin(List<StoredKey> active, Function<String, List<String>> lacking, Deadline deadline)
       throws IOException {
-    if (active.isEmpty()) {
+    Optional<StoredSignature> signature =
+        signatures.list().stream().filter(folder::hasSigned).findFirst();
+    if (active.isEmpty() && signature.isEmpty()) {
       throw new IOException("no access key is active, so just replace the master key");
     }
     for (StoredKey key : active) {
@@ -59,7 +65,11 @@ public final class MasterKeyRotation {
                       ? "keys/" + KeyFolder.NEW_MASTER_KEY
                       : "the same newMasterKey"));
     }
-    rows.put(folder.masterKey(active.get(0)).reencrypt(active.get(0), next), deadline);
+    if (active.isEmpty()) {
+      signatures.put(next.sign(signature.orElseThrow()));
+    } else {
+      rows.put(folder.masterKey(active.get(0)).reencrypt(active.get(0), next), deadline);
+    }
   }
 
   /** Continues any rotation. Returns whether rows have changed, so that they must be read again. */
@@ -70,7 +80,10 @@ public final class MasterKeyRotation {
         return false;
       }
       List<StoredKey> old = active.stream().filter(key -> !next.protects(key)).toList();
-      if (old.size() == active.size()) {
+      // A forged signature must not become a valid one.
+      List<StoredSignature> valid = signatures.list().stream().filter(folder::hasSigned).toList();
+      List<StoredSignature> outdated = valid.stream().filter(row -> !next.hasSigned(row)).toList();
+      if (old.size() == active.size() && outdated.size() == valid.size()) {
         problems.add(
             "A new master key is waiting. Give it to every server, and run masterkey:rotate.");
         return false;
@@ -78,12 +91,14 @@ public final class MasterKeyRotation {
       for (StoredKey key : old) {
         rows.put(folder.masterKey().reencrypt(key, next), deadline);
       }
-      if (old.isEmpty() && folder.isGenerated()) {
+      outdated.forEach(row -> signatures.put(next.sign(row)));
+      boolean complete = old.isEmpty() && outdated.isEmpty();
+      if (complete && folder.isGenerated()) {
         folder.promoteNewMasterKey();
-      } else if (old.isEmpty()) {
+      } else if (complete) {
         problems.add(remainingStep());
       }
-      return !old.isEmpty();
+      return !complete;
     } catch (StaleRevisionException e) {
       // Another server converts the same rows.
       return true;
@@ -94,7 +109,7 @@ public final class MasterKeyRotation {
   }
 
   String remainingStep() {
-    return "The access keys are encrypted under the new master key. "
+    return "The access keys and signed records use the new master key. "
         + (folder.isGenerated()
             ? "Back up keys/master.key, and copy it to any server that is not running."
             : "On every server, make it the masterKey and remove newMasterKey.");

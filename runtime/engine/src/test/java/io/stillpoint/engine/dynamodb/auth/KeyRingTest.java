@@ -11,6 +11,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Grant;
@@ -289,6 +290,24 @@ class KeyRingTest {
       assertEquals(1, ring.rotation().fingerprints().size());
     }
     assertEquals(Set.of(), usable(server("thief")));
+  }
+
+  @Test
+  void rotationRenewsOnlyGenuineSignatures() {
+    KeyRing ring = server("a");
+    create(ring, "app");
+    RecordSignatures signatures = new RecordSignatures(ring);
+    SensitiveRecord genuine = new SensitiveRecord("test/genuine", "{}");
+    SensitiveRecord copied = new SensitiveRecord("test/copied", "{}");
+    signatures.sign(List.of(genuine));
+    String mac = ring.signatures().find(genuine.key()).orElseThrow().mac();
+    ring.signatures().put(ring.signatures().prepare(copied).withMac(mac));
+
+    ring.rotate(key -> List.of());
+
+    assertEquals(1, ring.rotation().fingerprints().size());
+    assertTrue(signatures.findProblem(genuine).isEmpty());
+    assertTrue(signatures.findProblem(copied).isPresent());
   }
 
   @Test

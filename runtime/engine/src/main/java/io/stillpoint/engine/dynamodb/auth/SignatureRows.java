@@ -1,0 +1,65 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and writes the signatures of records. Blocks, and fails as {@link Metadata} does. */
+record SignatureRows(Metadata metadata) {
+  static final String COLLECTION = "signature";
+
+  List<StoredSignature> list() {
+    return metadata.list(COLLECTION, "", this::decode);
+  }
+
+  Optional<StoredSignature> find(String key) {
+    return metadata.get(COLLECTION, key).map(this::decode);
+  }
+
+  /** Returns a signature without a MAC, which replaces any that the record has. */
+  StoredSignature prepare(SensitiveRecord record) {
+    long revision = find(record.key()).map(StoredSignature::revision).orElse(0L);
+    return new StoredSignature(cluster(), record.key(), record.digest(), "", revision);
+  }
+
+  /** Writes a signature if its row still has the signature's revision. */
+  void put(StoredSignature row) {
+    Bytes value =
+        new JsonWriter()
+            .object()
+            .member("digest", row.digest())
+            .member("mac", row.mac())
+            .endObject()
+            .toBytes();
+    metadata.call(
+        (store, deadline) ->
+            row.revision() == 0
+                ? store.keyValues().create(COLLECTION, row.key(), value, deadline)
+                : store.keyValues().update(COLLECTION, row.key(), row.revision(), value, deadline));
+  }
+
+  void delete(String key) {
+    metadata.delete(COLLECTION, key);
+  }
+
+  /** Turns a malformed row into a signature that no key has made. */
+  private StoredSignature decode(VersionedRow row) {
+    try {
+      JsonFields json = JsonFields.parse(row.value());
+      return new StoredSignature(
+          cluster(), row.key(), json.text("digest"), json.text("mac"), row.revision());
+    } catch (IllegalArgumentException e) {
+      return new StoredSignature(cluster(), row.key(), "", "", row.revision());
+    }
+  }
+
+  private String cluster() {
+    return metadata.registry().identities().clusterId(TableData.defaultDeadline());
+  }
+}
