@@ -417,6 +417,25 @@ class MigrationTest {
 
   @Test
   @Tag("slow")
+  void doesNotCountTheDeletionOfAnExpiredItemAsADifference() {
+    source.client.ok(
+        "UpdateTimeToLive",
+        "{'TableName':'Orders','TimeToLiveSpecification':{'AttributeName':'t','Enabled':true}}");
+    long expiry = Instant.now().plusSeconds(120).getEpochSecond();
+    source.client.ok(
+        "PutItem", "{'TableName':'Orders','Item':{'k':{'N':'-1'},'t':{'N':'" + expiry + "'}}}");
+    start(0);
+    awaitEqual();
+    proxy.silent = true;
+    source.client.ok("DeleteItem", "{'TableName':'Orders','Key':{'k':{'N':'-1'}}}");
+
+    assertEquals(0, compare().differences());
+
+    assertEquals(source.contents(), target.contents());
+  }
+
+  @Test
+  @Tag("slow")
   void resumesTheFinalComparisonAfterARestart() {
     start(40);
     awaitState("FOLLOWING");
