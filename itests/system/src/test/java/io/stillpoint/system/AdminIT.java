@@ -223,11 +223,10 @@ class AdminIT {
       assertEquals(401, admin.post(path, SWAP).statusCode());
       assertEquals(
           401, admin.post(path, SWAP, AUTHORIZATION, "Bearer " + admin.newToken()).statusCode());
-      assertEquals(
-          403,
-          admin
-              .post(path, SWAP, AUTHORIZATION, session, "Origin", "http://127.0.0.1:1")
-              .statusCode());
+      for (String origin : List.of("http://127.0.0.1:1", "null")) {
+        assertEquals(
+            403, admin.post(path, SWAP, AUTHORIZATION, session, "Origin", origin).statusCode());
+      }
       assertEquals(
           415,
           admin

@@ -10,21 +10,32 @@ import java.util.regex.Pattern;
 
 /**
  * Lets web pages of the given origins call the API, following the CORS protocol of the Fetch
- * Standard. Other pages cannot send a request at all, because X-Amz-Target forces a preflight.
+ * Standard, and refuses all other pages.
+ *
+ * <p>Refusing their preflights is not enough: a page whose domain name was rebound to this server
+ * sends none. Browsers add an Origin header to every POST, so that header decides, even if it
+ * agrees with the Host header.
  */
 public record Cors(Set<String> origins) {
   private static final Pattern HEADER_NAMES = Pattern.compile("[A-Za-z0-9_, -]{1,2048}");
   private static final int PREFLIGHT_CACHE_SECONDS = 600;
 
-  /** Returns the response to a preflight, or null if the request is not one or CORS is off. */
-  public DirectResponse preflight(HttpRequest request) {
-    if (origins.isEmpty() || !isPreflight(request)) {
+  /** Returns the refusal of a request from an origin that is not listed, and otherwise null. */
+  public DirectResponse refusal(HttpRequest request) {
+    if (origins.containsAll(request.headers().getAll(HttpHeaderNames.ORIGIN))) {
       return null;
     }
-    return allowedOrigin(request) == null
-        ? DirectResponse.forbidden(
-            "The origin is not in 'corsOrigins' in etc/io.stillpoint.http.cfg.")
-        : new DirectResponse(new Response(200, Bytes.EMPTY), MediaType.NONE, false);
+    DirectResponse refusal =
+        DirectResponse.forbidden(
+            "The origin is not in 'corsOrigins' in etc/io.stillpoint.http.cfg.");
+    return request.method().equals(HttpMethod.HEAD) ? refusal.withoutBody() : refusal;
+  }
+
+  /** Returns the response to a preflight from a listed origin, and otherwise null. */
+  public DirectResponse preflight(HttpRequest request) {
+    return isPreflight(request) && allowedOrigin(request) != null
+        ? new DirectResponse(new Response(200, Bytes.EMPTY), MediaType.NONE, false)
+        : null;
   }
 
   /** Returns the header lines to add to the response, each ending in CRLF. */

@@ -50,7 +50,7 @@ public record DirectResponse(Response response, MediaType type, boolean close) {
     return json(500, DYNAMODB + "InternalServerError", message, type, false);
   }
 
-  /** Returns a 403 for a Host header that is not allowed. */
+  /** Returns a 403 for a Host or Origin header that is not allowed. */
   public static DirectResponse forbidden(String message) {
     return json(403, CORAL + "AccessDeniedException", message, MediaType.JSON_1_0, false);
   }

@@ -61,7 +61,7 @@ final class InboundRequest {
     address = Actor.address(address, String.join(",", request.headers().getAll(FORWARDED_FOR)));
     Cors cors = new Cors(server.settings().corsOrigins());
     exchange.extraHeaders = cors.responseHeaders(request);
-    directResponse = cors.preflight(request);
+    directResponse = checkOrigin(cors, request);
     if (directResponse == null) {
       directResponse = RequestHead.check(request, this::checkHost, server::health);
     }
@@ -86,14 +86,28 @@ final class InboundRequest {
     }
   }
 
+  /** Returns a refusal or the response to a preflight, or null to continue. */
+  private DirectResponse checkOrigin(Cors cors, HttpRequest request) {
+    DirectResponse refusal = cors.refusal(request);
+    if (refusal == null) {
+      return cors.preflight(request);
+    }
+    auditDenial("UnknownOrigin");
+    return refusal;
+  }
+
   private boolean checkHost(String name) {
     boolean allowed = server.allowsHost(name);
     if (!allowed) {
-      new AuditEvent(new Actor("api", "", address), "Unknown", "", AuditEvent.Result.DENIED)
-          .with("error", "UnknownHost")
-          .record();
+      auditDenial("UnknownHost");
     }
     return allowed;
+  }
+
+  private void auditDenial(String error) {
+    new AuditEvent(new Actor("api", "", address), "Unknown", "", AuditEvent.Result.DENIED)
+        .with("error", error)
+        .record();
   }
 
   void onContent(HttpContent content) {

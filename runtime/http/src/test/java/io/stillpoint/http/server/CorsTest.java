@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stillpoint.http.server.RawClient.RawResponse;
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +30,8 @@ class CorsTest extends ServerTest {
   @Test
   void allowsOriginOnceConfigured() throws Exception {
     start();
-    assertEquals(404, preflight(APP).status());
-    assertNull(post("Echo", APP).header(ALLOW_ORIGIN));
+    assertEquals(403, preflight(APP).status());
+    assertEquals(403, post("Echo", APP).status());
 
     server().apply(settings("corsOrigins", "http://localhost:3000, " + APP));
     RawResponse preflight = preflight(APP);
@@ -48,7 +49,23 @@ class CorsTest extends ServerTest {
         List.of(APP + ".evil.test", APP + ":8443", "http://app.example.com", "null")) {
       assertEquals(403, preflight(origin).status());
       assertNull(preflight(origin).header(ALLOW_ORIGIN));
+      assertEquals(403, post("Echo", origin).status());
       assertNull(post("Echo", origin).header(ALLOW_ORIGIN));
+    }
+  }
+
+  /** After DNS rebinding, a page is of the same origin as the server, and sends no preflight. */
+  @Test
+  void rejectsReboundPageOnEveryAddress() throws Exception {
+    start("host", "0.0.0.0");
+    URI loopback = URI.create("http://127.0.0.1:" + server().address().getPort());
+    try (RawClient client = new RawClient(loopback)) {
+      for (String origin : List.of("http://evil.test:8000", "null", "")) {
+        String request = RawClient.post("Echo", "{}", "Origin: " + origin);
+        assertEquals(403, client.call(request.replace("localhost", "evil.test")).status(), origin);
+      }
+      String fromSdk = RawClient.post("Echo", "{}").replace("localhost", "tables.test");
+      assertEquals(200, client.call(fromSdk).status());
     }
   }
 }

@@ -101,8 +101,7 @@ class ProtocolTest extends ServerTest {
     RawClient client = connect();
     RawResponse response =
         client.call(
-            post("Echo", "{}", "Origin: http://evil.example", "Access-Control-Request-Method: POST")
-                .replaceFirst("POST", method));
+            post("Echo", "{}", "Access-Control-Request-Method: POST").replaceFirst("POST", method));
     assertEquals(404, response.status());
     assertEquals(NOT_AN_API_REQUEST, response.text());
     assertTrue(response.headers().keySet().stream().noneMatch(n -> n.startsWith("access-control")));
