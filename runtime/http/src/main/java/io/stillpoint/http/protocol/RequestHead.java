@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 public final class RequestHead {
 
   private static final AsciiString TARGET = AsciiString.cached("x-amz-target");
+  private static final AsciiString FETCH_MODE = AsciiString.cached("sec-fetch-mode");
 
   private RequestHead() {}
 
@@ -35,6 +36,12 @@ public final class RequestHead {
     String expect = request.headers().get(HttpHeaderNames.EXPECT);
     return "100-continue".equalsIgnoreCase(expect)
         && request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+  }
+
+  /** Returns whether a request has a header that browsers add. A proxy may have removed Origin. */
+  public static boolean isFromBrowser(HttpRequest request) {
+    HttpHeaders headers = request.headers();
+    return headers.contains(HttpHeaderNames.ORIGIN) || headers.contains(FETCH_MODE);
   }
 
   /** Returns the response to a request that the HTTP decoder rejected. */

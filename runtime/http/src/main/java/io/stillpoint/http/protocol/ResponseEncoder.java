@@ -48,6 +48,7 @@ public final class ResponseEncoder {
    *
    * @param id the request ID, {@value RequestIds#LENGTH} ASCII characters
    * @param extraHeaders additional ASCII header lines, each ending in CRLF
+   * @param checksum whether to send {@code x-amz-crc32}
    * @param close whether to send {@code Connection: close}
    */
   public ByteBuf encode(
@@ -57,6 +58,7 @@ public final class ResponseEncoder {
       byte[] body,
       String id,
       String extraHeaders,
+      boolean checksum,
       boolean close) {
     length = 0;
     put(
@@ -74,10 +76,12 @@ public final class ResponseEncoder {
     for (int i = 0; i < id.length(); i++) {
       head[length++] = (byte) id.charAt(i);
     }
-    put(CRC);
-    crc.reset();
-    crc.update(body);
-    put(crc.getValue());
+    if (checksum) {
+      put(CRC);
+      crc.reset();
+      crc.update(body);
+      put(crc.getValue());
+    }
     put(LENGTH);
     put(body.length);
     put(CRLF);

@@ -166,7 +166,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
               error.response().body().array(),
               loop.ids.next(),
               "",
-              true);
+              /* checksum= */ true,
+              /* close= */ true);
       channel.writeAndFlush(encoded).addListener(ChannelFutureListener.CLOSE);
     }
   }

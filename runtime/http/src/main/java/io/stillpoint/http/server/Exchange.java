@@ -33,6 +33,8 @@ final class Exchange extends AtomicReference<Response>
 
   boolean keepAlive = true;
 
+  boolean fromBrowser;
+
   /** Additional header lines of the response, each ending in CRLF. */
   String extraHeaders = "";
 

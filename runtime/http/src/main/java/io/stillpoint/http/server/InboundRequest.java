@@ -58,6 +58,7 @@ final class InboundRequest {
     }
     exchange.keepAlive = HttpUtil.isKeepAlive(request);
     exchange.type = MediaType.of(request);
+    exchange.fromBrowser = RequestHead.isFromBrowser(request);
     address = Actor.address(address, String.join(",", request.headers().getAll(FORWARDED_FOR)));
     Cors cors = new Cors(server.settings().corsOrigins());
     exchange.extraHeaders = cors.responseHeaders(request);

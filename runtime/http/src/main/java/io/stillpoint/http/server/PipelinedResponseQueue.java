@@ -100,6 +100,9 @@ final class PipelinedResponseQueue {
       if (response.coding() != null) {
         exchange.extraHeaders += "Content-Encoding: " + response.coding() + "\r\n";
       }
+      // A browser inflates the body before a script sees it. The SDK would find the checksum wrong,
+      // and repeat a request that was applied. The compressed formats have checksums of their own.
+      boolean checksum = response.coding() == null || !exchange.fromBrowser;
       ByteBuf encoded =
           loop.encoder.encode(
               ctx.alloc(),
@@ -108,6 +111,7 @@ final class PipelinedResponseQueue {
               response.body().array(),
               exchange.id(),
               exchange.extraHeaders,
+              checksum,
               close);
       if (writesInFlight++ == 0) {
         timeouts.startSending();

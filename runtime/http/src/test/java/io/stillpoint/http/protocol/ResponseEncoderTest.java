@@ -26,6 +26,7 @@ class ResponseEncoderTest {
             body.getBytes(StandardCharsets.UTF_8),
             id,
             "",
+            true,
             close);
     assertEquals(encoded.capacity(), encoded.readableBytes(), "the buffer must be sized exactly");
     String text = encoded.toString(StandardCharsets.UTF_8);

@@ -1,8 +1,11 @@
 package io.stillpoint.http.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.server.RawClient.RawResponse;
 import java.io.IOException;
 import java.net.URI;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class CorsTest extends ServerTest {
   private static final String APP = "https://app.example.com";
   private static final String ALLOW_ORIGIN = "access-control-allow-origin";
+  private static final String CHECKSUM = "x-amz-crc32";
 
   private RawResponse preflight(String origin) throws IOException {
     return connect()
@@ -40,6 +44,21 @@ class CorsTest extends ServerTest {
     assertEquals("authorization,x-amz-target", preflight.header("access-control-allow-headers"));
     assertEquals(APP, post("Echo", APP).header(ALLOW_ORIGIN));
     assertEquals(APP, post("", APP).header(ALLOW_ORIGIN), "errors are readable too");
+  }
+
+  @Test
+  void sendsBrowsersNoChecksumOfCompressedBytes() throws Exception {
+    start("corsOrigins", APP);
+    assertNull(compressedResponse("Origin: " + APP).header(CHECKSUM));
+    assertNull(compressedResponse("Sec-Fetch-Mode: cors").header(CHECKSUM));
+    assertNotNull(compressedResponse("User-Agent: aws-sdk-java").header(CHECKSUM));
+    assertNotNull(post("Echo", APP).header(CHECKSUM), "a plain response");
+  }
+
+  private RawResponse compressedResponse(String header) throws Exception {
+    RawClient client = connect().send(RawClient.post("GetItem", "{}", header));
+    engine.next().reply().accept(new Response(200, Bytes.utf8("compressed"), () -> {}, "gzip"));
+    return client.read();
   }
 
   @Test

@@ -98,7 +98,8 @@ final class RawClient implements Closeable {
     RawResponse response =
         new RawResponse(
             Integer.parseInt(status[1]), headers, new String(body, StandardCharsets.UTF_8));
-    if (response.status() != 100) {
+    // CorsTest checks who gets the checksum of a compressed body.
+    if (response.status() != 100 && response.header("content-encoding") == null) {
       CRC32 crc = new CRC32();
       crc.update(body);
       assertEquals(Long.toString(crc.getValue()), response.header("x-amz-crc32"));
