@@ -83,8 +83,12 @@ record ApiRequest(SdkHttpRequest head, String body) {
 
   /** Sends the request and returns the response body. */
   String send() {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(head.getUri()).POST(HttpRequest.BodyPublishers.ofString(body));
+    return send(HttpRequest.BodyPublishers.ofString(body));
+  }
+
+  /** Like {@link #send()}, but with a body that need not be text. */
+  String send(HttpRequest.BodyPublisher content) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(head.getUri()).POST(content);
     head.toBuilder()
         .removeHeader("Host")
         .removeHeader("Content-Length")

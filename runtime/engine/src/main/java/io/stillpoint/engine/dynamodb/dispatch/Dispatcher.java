@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates, parses, authorizes, admits and runs requests. Thread-safe.
  *
+ * <p>An authenticated request counts toward its account's rate, even if it is invalid or denied.
+ * Large and compressed bodies are then parsed on pools that the accounts share fairly.
+ *
  * <p>Each call needs a permit from the bulkhead of every instance it accesses. An item call starts
  * on the current thread, continues on the threads that complete its backend calls, and holds no
  * thread in between. Table, backup and stream calls block on a worker thread. While a backend
@@ -52,6 +55,12 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
    */
   private static final int MAX_ORDINARY_PARSE_BYTES = 1024 * 1024;
 
+  /** Shorter than the SDKs' read timeouts, so that the client learns that nothing was applied. */
+  private static final Duration MAX_PARSE_WAIT = Duration.ofSeconds(15);
+
+  /** Stands for the senders of large bodies until their signatures are verified. */
+  private static final String UNKNOWN_ACCOUNT = "";
+
   /** A finished response of up to this size no longer counts against the budget. */
   private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
 
@@ -69,10 +78,11 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   private final Executor workers;
   private final WorkerPool admissionPool =
       WorkerPool.withQueue("stillpoint-admit", Runtime.getRuntime().availableProcessors());
-  private final WorkerPool parsers =
-      WorkerPool.withQueue("stillpoint-parse", Runtime.getRuntime().availableProcessors());
-  private final WorkerPool bulkParsers =
-      WorkerPool.withQueue("stillpoint-parse-bulk", Runtime.getRuntime().availableProcessors());
+  private final FairPool parsers =
+      new FairPool("stillpoint-parse", Runtime.getRuntime().availableProcessors());
+  private final FairPool bulkParsers =
+      new FairPool(
+          "stillpoint-parse-bulk", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
   /**
    * Creates a dispatcher.
@@ -118,20 +128,16 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
   @Override
   public void handle(Request request, Consumer<Response> reply) {
     InFlightRequest inFlight = new InFlightRequest(request, reply);
-    boolean blocking = authenticator.mayBlock();
-    boolean bulk = inFlight.coding != null || request.body().length() > MAX_ORDINARY_PARSE_BYTES;
-    if (!blocking && !bulk && request.body().length() <= MAX_INLINE_PARSE_BYTES) {
-      inFlight.parse();
-      return;
-    }
-    try {
-      (blocking ? workers : bulk ? bulkParsers : parsers).execute(inFlight::parseUnlessStopping);
-    } catch (ServiceException e) {
-      inFlight.reject(e);
+    if (authenticator.mayBlock()) {
+      inFlight.continueOn(workers, inFlight::authenticate);
+    } else if (request.body().length() > MAX_INLINE_PARSE_BYTES) {
+      inFlight.continueOn(parsers.forAccount(UNKNOWN_ACCOUNT), inFlight::authenticate);
+    } else {
+      inFlight.authenticate();
     }
   }
 
-  /** Tracks one request from parsing to its response. */
+  /** Tracks one request from its arrival to its response. */
   private final class InFlightRequest {
     private final Consumer<Response> reply;
     private final MemoryBudget.Reservation memory = requestBudget.newReservation();
@@ -152,31 +158,78 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       coding = ContentCoding.ofRequest(envelope);
     }
 
-    void parseUnlessStopping() {
-      if (parsers.isClosed()) {
-        reject(WorkerPool.shutdownError());
-      } else {
-        parse();
+    /** Runs the next step on a pool, unless the request has to wait too long for it. */
+    void continueOn(Executor pool, Runnable step) {
+      try {
+        pool.execute(
+            () -> {
+              if (parsers.isClosed()) {
+                reject(WorkerPool.shutdownError());
+              } else if (System.nanoTime() - startNanos > MAX_PARSE_WAIT.toNanos()) {
+                reject(FairPool.backlogError());
+              } else {
+                step.run();
+              }
+            });
+      } catch (ServiceException e) {
+        reject(e);
       }
     }
 
-    void parse() {
+    /** Identifies the sender and counts the request, before its body causes any work. */
+    void authenticate() {
+      boolean withinRate;
       try {
         operations.checkName(request.operation());
         request = request.authenticatedAs(authenticator.authenticate(request));
         if (envelope != null) {
           envelope.onAuthenticated();
         }
-        Operation operation = operations.get(request.operation());
-        Json.Obj body = JsonReader.parse(plainBody(), memory);
-        json = body;
-        long extra = operation.extraMemory(body);
-        if (extra > 0) {
-          memory.grow(extra);
-        }
-        call = operation.parse(request.caller(), body);
+        withinRate = quotas.tryCountRequest(account());
+      } catch (Throwable e) {
+        reject(e);
+        return;
+      }
+      boolean bulk = coding != null || request.body().length() > MAX_ORDINARY_PARSE_BYTES;
+      boolean cheap = !bulk && request.body().length() <= MAX_INLINE_PARSE_BYTES;
+      if (!withinRate) {
+        call = cheap ? parseIfValid() : null;
+        reject(quotas.rateExceeded(request, call));
+      } else if (cheap) {
+        parseAndAdmit();
+      } else {
+        continueOn((bulk ? bulkParsers : parsers).forAccount(account()), this::parseAndAdmit);
+      }
+    }
+
+    private String account() {
+      return request.caller().account();
+    }
+
+    /** Parses a throttled request, so that its error and the metrics can name the table. */
+    private @Nullable Call parseIfValid() {
+      try {
+        return parse();
+      } catch (Throwable invalid) {
+        return null;
+      }
+    }
+
+    private Call parse() {
+      Operation operation = operations.get(request.operation());
+      Json.Obj body = JsonReader.parse(plainBody(), memory);
+      json = body;
+      long extra = operation.extraMemory(body);
+      if (extra > 0) {
+        memory.grow(extra);
+      }
+      return operation.parse(request.caller(), body);
+    }
+
+    private void parseAndAdmit() {
+      try {
+        call = parse();
         Authorizer.check(request.caller(), ApiOperation.find(request.operation()), call);
-        quotas.countRequest(request, call);
       } catch (Throwable e) {
         reject(e);
         return;
@@ -187,17 +240,25 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       }
       Call parsed = call;
       long size = Math.max(request.body().length(), memory.bytes());
-      Stages.call(
-              () -> admission.admit(request.caller().account(), request.operation(), parsed, size))
+      Stages.call(() -> admission.admit(account(), request.operation(), parsed, size))
           .whenComplete((entered, failure) -> start(parsed, entered, failure));
     }
 
-    /** Only for an authenticated request, so that strangers cannot make the server inflate. */
+    /** Returns the uncompressed body, and charges its size to the sender. */
     private Bytes plainBody() {
-      return coding == null
-          ? request.body()
-          : ContentCoding.inflate(
-              coding, request.body(), requireNonNull(envelope).maxBodyBytes(), memory);
+      if (coding == null) {
+        quotas.countBody(account(), request.body().length());
+        return request.body();
+      }
+      int maxBytes = requireNonNull(envelope).maxBodyBytes();
+      Bytes plain = null;
+      try {
+        plain = ContentCoding.inflate(coding, request.body(), maxBytes, memory);
+        return plain;
+      } finally {
+        // The damage can be in the last byte.
+        quotas.countBody(account(), plain == null ? maxBytes : plain.length());
+      }
     }
 
     /** Runs the call, unless its admission failed. */
@@ -258,8 +319,7 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
 
     private void respond(Response response) {
       try {
-        String instance =
-            call == null ? "" : admission.firstInstance(request.caller().account(), call);
+        String instance = call == null ? "" : admission.firstInstance(account(), call);
         listener.record(request, json, call, instance, error, System.nanoTime() - startNanos);
       } finally {
         send(response);
@@ -272,7 +332,8 @@ public final class Dispatcher implements RequestHandler, AutoCloseable {
       if (accepted == null) {
         reply.accept(response);
       } else {
-        Stages.offload(parsers, () -> ContentCoding.compress(accepted, response))
+        Stages.offload(
+                parsers.forAccount(account()), () -> ContentCoding.compress(accepted, response))
             .whenComplete(
                 (compressed, failure) -> reply.accept(failure == null ? compressed : response));
       }

@@ -35,6 +35,7 @@ public final class Quotas {
 
   private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
   private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(2);
+  private static final int BODY_BYTES_PER_REQUEST = 1 << 20;
 
   private final SettingsSource settings;
   private final TableDirectory tables;
@@ -49,21 +50,40 @@ public final class Quotas {
     exchange = new DemandExchange(tables.registry());
   }
 
-  /**
-   * Counts an authorized request toward its account's rate.
-   *
-   * @throws ThrottledException if the account has exceeded it
-   */
-  public void countRequest(Request request, Call call) {
-    String account = request.caller().account();
-    long rate = settings.current().quotas().requestsPerSecond(account);
-    if (rate > 0) {
-      RateLimit limit = limit(account, rate, 1);
-      if (!limit.admits()) {
-        throw Throttles.account(settings.current().region(), request, call, rate);
-      }
+  /** Counts a request toward its account's rate, or returns false if that is exceeded. */
+  public boolean tryCountRequest(String account) {
+    RateLimit limit = limit(account);
+    if (limit == null) {
+      return true;
+    }
+    boolean admitted = limit.admits();
+    if (admitted) {
       limit.take(1);
     }
+    return admitted;
+  }
+
+  /**
+   * Counts each full megabyte of a body as another request, for the work of inflating and parsing.
+   *
+   * @param bytes the uncompressed size
+   */
+  public void countBody(String account, int bytes) {
+    int requests = bytes / BODY_BYTES_PER_REQUEST;
+    RateLimit limit = requests == 0 ? null : limit(account);
+    if (limit != null) {
+      limit.take(requests);
+    }
+  }
+
+  /**
+   * Returns the error for a request that {@link #tryCountRequest} has refused.
+   *
+   * @param call null if the request was not parsed
+   */
+  public ThrottledException rateExceeded(Request request, @Nullable Call call) {
+    long rate = settings.current().quotas().requestsPerSecond(request.caller().account());
+    return Throttles.account(settings.current().region(), request, call, rate);
   }
 
   /**
@@ -106,6 +126,11 @@ public final class Quotas {
             ? throughput.provisioned()
             : throughput.onDemand();
     return write ? units.write() : units.read();
+  }
+
+  private @Nullable RateLimit limit(String account) {
+    long rate = settings.current().quotas().requestsPerSecond(account);
+    return rate <= 0 ? null : limit(account, rate, 1);
   }
 
   private @Nullable RateLimit limit(

@@ -42,19 +42,24 @@ final class Throttles {
   }
 
   /** Returns the error for an account's rate. DynamoDB's would refer the client to AWS Support. */
-  static ThrottledException account(String region, Request request, Call call, long rate) {
-    ApiOperation operation = ApiOperation.find(request.operation());
-    boolean read = call.isReadOnly() || (operation != null && operation.role() == Role.READ_ONLY);
-    String reason = (read ? "TableRead" : "TableWrite") + "AccountLimitExceeded";
-    String prefix = "arn:aws:dynamodb:" + region + ":" + request.caller().account() + ":table/";
+  static ThrottledException account(
+      String region, Request request, @Nullable Call call, long rate) {
     return new ThrottledException(
         ErrorType.REQUEST_LIMIT_EXCEEDED,
         "Throughput exceeds the current throughput quota for your account. The operator has set it to "
             + rate
             + " requests per second.",
-        call.resources().stream()
-            .limit(1)
-            .map(table -> new Reason(reason, prefix + table.name()))
-            .toList());
+        call == null ? List.of() : accountReasons(region, request, call));
+  }
+
+  private static List<Reason> accountReasons(String region, Request request, Call call) {
+    ApiOperation operation = ApiOperation.find(request.operation());
+    boolean read = call.isReadOnly() || (operation != null && operation.role() == Role.READ_ONLY);
+    String reason = (read ? "TableRead" : "TableWrite") + "AccountLimitExceeded";
+    String prefix = "arn:aws:dynamodb:" + region + ":" + request.caller().account() + ":table/";
+    return call.resources().stream()
+        .limit(1)
+        .map(table -> new Reason(reason, prefix + table.name()))
+        .toList();
   }
 }

@@ -4,17 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that parsing stays within the request budget and that large bodies are parsed on a pool.
@@ -109,6 +114,35 @@ class RequestMemoryTest {
             new Request(Client.CALLER, "PutItem", Bytes.utf8(malformed), "id"),
             response -> thread.complete(Thread.currentThread().getName()));
     return thread.get(10, TimeUnit.SECONDS);
+  }
+
+  /** A malformed body is answered on its parser thread, which the test keeps busy that way. */
+  @ParameterizedTest
+  @ValueSource(ints = {100_000, 1_100_000})
+  void parsesForOneAccountWhileAnotherHasBacklog(int bytes) {
+    int backlog = 2 * Runtime.getRuntime().availableProcessors() + 1;
+    Request malformed =
+        new Request(
+            new Caller("111111111111", "host"), "PutItem", Bytes.utf8("x".repeat(bytes)), "id");
+    CompletableFuture<Void> served = new CompletableFuture<>();
+    AtomicInteger answered = new AtomicInteger();
+    try {
+      for (int i = 0; i < backlog; i++) {
+        server
+            .engine()
+            .handler()
+            .handle(
+                malformed,
+                response -> {
+                  served.join();
+                  answered.incrementAndGet();
+                });
+      }
+      server.ok("PutItem", put(TINY) + " ".repeat(bytes));
+    } finally {
+      served.complete(null);
+      Waits.await("the backlog is answered", () -> answered.get() == backlog);
+    }
   }
 
   @Test
