@@ -165,6 +165,25 @@ class SmallHeapIT {
     };
   }
 
+  /** This heap allows fewer keys per backend read than the transaction has. */
+  @Test
+  void checksEveryItemOfLargeTransaction() throws Exception {
+    String check =
+        """
+        {"ConditionCheck":{"TableName":"big","Key":{"h":{"S":"t%d"}},
+         "ConditionExpression":"t = :t","ExpressionAttributeValues":{":t":{"S":"%d"}}}}\
+        """;
+    List<String> checks = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      assertEquals(200, send("PutItem", put("t" + i, Integer.toString(i))));
+      checks.add(check.formatted(i, i));
+    }
+    String transaction = "{\"TransactItems\":" + checks + "}";
+    assertEquals(200, send("TransactWriteItems", transaction));
+    assertEquals(200, send("PutItem", put("t29", "changed")));
+    assertEquals(400, send("TransactWriteItems", transaction));
+  }
+
   @Test
   void rejectsMillionTinyValues() throws Exception {
     String values = "{\"N\":\"1\"},".repeat(1_400_000) + "{\"N\":\"1\"}";

@@ -41,6 +41,9 @@ final class ItemTransfer {
   /** Adapts to the size of the items, to keep a response small. */
   private volatile int keysPerRead = 10;
 
+  /** Likewise. A page that proves too large is read again with fewer items. */
+  private volatile int itemsPerScan = MAX_ITEMS_PER_SCAN;
+
   ItemTransfer(MigrationContext context, SourceTable source, TableData copy) {
     this.context = context;
     this.source = source;
@@ -77,7 +80,9 @@ final class ItemTransfer {
           ScanProgress.Segment segment = first;
           for (int limit = allowed(loads.size()); limit > 0; limit = allowed(loads.size())) {
             SourceTable.ScanPage page =
-                source.scan(schema, segment.number(), segment.after(), limit);
+                source.scan(
+                    schema, segment.number(), segment.after(), Math.min(limit, itemsPerScan));
+            adaptItemsPerScan(page.items());
             spend(page.items().size());
             onPage.accept(page.items());
             segment = progress.advance(segment, page);
@@ -87,6 +92,15 @@ final class ItemTransfer {
           }
         });
     return progress.openSegments().isEmpty();
+  }
+
+  private void adaptItemsPerScan(Map<EntryKey, @Nullable Entry> items) {
+    long bytes =
+        items.values().stream().mapToLong(item -> item == null ? 0 : item.value().length()).sum();
+    if (bytes > 0) {
+      long affordable = Math.max(1, TableData.PAGE_BYTES * items.size() / bytes);
+      itemsPerScan = (int) Math.min(affordable, MAX_ITEMS_PER_SCAN);
+    }
   }
 
   /** Returns the most keys to pass to {@link #read}. */

@@ -6,7 +6,6 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.migration.client.DynamoDbTransport;
 import io.stillpoint.engine.migration.client.DynamoDbTransport.Address;
-import io.stillpoint.engine.migration.client.DynamoDbTransport.Reply;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.format.table.TableMigration;
@@ -21,6 +20,7 @@ import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,11 +39,6 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(25), Duration.ofSeconds(1));
   private static final int RETRIES = 5;
-
-  /** Bounds the heap that a read takes. The JSON of one item can have 3 MB, and of a page 11 MB. */
-  private static final int MAX_BATCH_BYTES = 4 << 20;
-
-  private static final int MAX_PAGE_BYTES = 16 << 20;
 
   /** Divides a batch of 100 keys into parts whose items of 400 KB fit a response. */
   private static final int SPLIT = 12;
@@ -65,6 +60,12 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
 
   /** Calls an operation, and retries it briefly if the source is throttling or failing. */
   JsonFields call(String operation, Consumer<JsonWriter> members) {
+    return call(operation, members, null);
+  }
+
+  /** Calls an operation, and passes on its items unless {@code onItem} is null. */
+  private JsonFields call(
+      String operation, Consumer<JsonWriter> members, @Nullable Consumer<Json.Obj> onItem) {
     JsonWriter request = new JsonWriter().object();
     members.accept(request);
     Bytes body = request.endObject().toBytes();
@@ -75,18 +76,22 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             URI.create(endpoint), migration.region(), migration.accessKey(), migration.secretKey());
     String target = (stream ? "DynamoDBStreams_20120810." : "DynamoDB_20120810.") + operation;
     String failed = operation + " on " + endpoint + " failed: ";
-    int maxBytes = operation.equals("BatchGetItem") ? MAX_BATCH_BYTES : MAX_PAGE_BYTES;
+    SourceResponses.Sender sender = maxBytes -> transport.send(address, target, body, maxBytes);
     for (int retries = 0; ; retries++) {
-      Reply reply;
+      SourceResponses.Response reply;
       try {
-        reply = transport.send(address, target, body, maxBytes);
-        if (reply.equals(Reply.TOO_LARGE)) {
-          throw new SourceException(TOO_LARGE, failed + "the response is too large.", false);
-        }
+        reply =
+            onItem == null
+                ? SourceResponses.receive(sender)
+                : SourceResponses.receiveItems(sender, onItem);
+      } catch (SourceResponses.TooLargeException e) {
+        throw new SourceException(TOO_LARGE, failed + e.getMessage() + ".", false);
+      } catch (SourceResponses.NotJsonException e) {
+        throw new SourceException("", failed + e.getMessage() + ".", false);
       } catch (IOException e) {
         throw SourceException.unanswered(failed + e.getMessage() + ".");
       }
-      JsonFields response = parse(reply, failed);
+      JsonFields response = reply.body();
       if (reply.status() == 200) {
         return response;
       }
@@ -104,17 +109,6 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             (failed + cause + " " + message).strip(),
             FATAL.contains(type) || (stream && type.equals("ValidationException")));
       }
-    }
-  }
-
-  private static JsonFields parse(Reply reply, String failed) {
-    try {
-      return JsonFields.parse(reply.body());
-    } catch (IllegalArgumentException e) {
-      throw new SourceException(
-          "",
-          failed + "the response, with HTTP status " + reply.status() + ", is not JSON.",
-          false);
     }
   }
 
@@ -146,15 +140,19 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
    */
   ScanPage scan(KeySchema schema, int segment, @Nullable String after, int limit) {
     try {
-      return scanPage(schema, segment, after, limit);
+      return scanOnce(schema, segment, after, limit);
     } catch (SourceException e) {
-      throw after != null && e.is("ValidationException")
-          ? new SourceException(SourceException.CURSOR_REFUSED, Throwables.message(e), false)
-          : e;
+      if (e.is(TOO_LARGE) && limit > 1) {
+        return scan(schema, segment, after, Math.max(1, limit / SPLIT));
+      } else if (after != null && e.is("ValidationException")) {
+        throw new SourceException(SourceException.CURSOR_REFUSED, Throwables.message(e), false);
+      }
+      throw e;
     }
   }
 
-  private ScanPage scanPage(KeySchema schema, int segment, @Nullable String after, int limit) {
+  private ScanPage scanOnce(KeySchema schema, int segment, @Nullable String after, int limit) {
+    ReceivedItems received = new ReceivedItems(schema);
     JsonFields page =
         call(
             "Scan",
@@ -166,9 +164,10 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
               if (after != null) {
                 out.name("ExclusiveStartKey").raw(Bytes.utf8(after));
               }
-            });
+            },
+            received);
     Map<EntryKey, @Nullable Entry> items = new TreeMap<>();
-    addItems(schema, page.children("Items"), items);
+    received.addTo(items, page.children("Items"));
     return new ScanPage(
         items,
         page.object().get("LastEvaluatedKey") instanceof Json.Obj last && !last.members().isEmpty()
@@ -207,6 +206,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
   /** Makes one call, and returns the keys that the source has left unprocessed. */
   private List<EntryKey> batchGet(
       KeySchema schema, List<EntryKey> keys, Map<EntryKey, @Nullable Entry> into) {
+    ReceivedItems received = new ReceivedItems(schema);
     JsonFields response =
         call(
             "BatchGetItem",
@@ -215,7 +215,8 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
               out.member("ConsistentRead", true).name("Keys").array();
               keys.forEach(key -> out.value(ItemEntry.keyAttributes(schema, key)));
               out.endArray().endObject().endObject();
-            });
+            },
+            received);
     List<EntryKey> unread =
         ofTable(child(response, "UnprocessedKeys"), (all, name) -> list(all.child(name), "Keys"))
             .stream()
@@ -223,7 +224,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             .toList();
     keys.forEach(key -> into.put(key, null));
     unread.forEach(into::remove);
-    addItems(schema, ofTable(response.child("Responses"), JsonFields::children), into);
+    received.addTo(into, ofTable(response.child("Responses"), JsonFields::children));
     return unread;
   }
 
@@ -235,17 +236,37 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
         .toList();
   }
 
-  private static void addItems(
-      KeySchema schema, List<JsonFields> items, Map<EntryKey, @Nullable Entry> into) {
-    WriteId writeId = WriteId.fresh();
-    for (JsonFields json : items) {
+  /** Encodes the items of one response while it is being parsed. */
+  private static final class ReceivedItems implements Consumer<Json.Obj> {
+    private final KeySchema schema;
+    private final WriteId writeId = WriteId.fresh();
+    private final List<Entry> entries = new ArrayList<>();
+
+    ReceivedItems(KeySchema schema) {
+      this.schema = schema;
+    }
+
+    @Override
+    public void accept(Json.Obj json) {
       try {
-        StoredItem item = StoredItem.of(AttributeValues.decodeAll(json.object()));
+        StoredItem item = StoredItem.of(AttributeValues.decodeAll(json));
+        item.requireStorable();
         EntryKey key = ItemEntry.key(schema, item.attributes());
-        into.put(key, new Entry(key, writeId, item.entryValue(key)));
+        entries.add(new Entry(key, writeId, item.entryValue(key)));
       } catch (RuntimeException e) {
         throw SourceException.fatal("The source has an item that cannot be stored: " + e);
       }
+    }
+
+    /**
+     * Checks the items against their places in the response: a missed one would pass for deleted.
+     */
+    void addTo(Map<EntryKey, @Nullable Entry> into, List<JsonFields> places) {
+      if (entries.size() != places.size()) {
+        throw new SourceException(
+            "", "The source's response has items in an unknown place.", false);
+      }
+      entries.forEach(entry -> into.put(entry.key(), entry));
     }
   }
 

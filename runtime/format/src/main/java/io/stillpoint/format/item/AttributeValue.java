@@ -2,8 +2,6 @@ package io.stillpoint.format.item;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.math.BigDecimal;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -92,7 +90,7 @@ public sealed interface AttributeValue {
   /** A set of strings: not empty, no duplicates. */
   record SS(List<String> values) implements AttributeValue {
     public SS {
-      values = List.copyOf(values);
+      values = EncodedList.immutable(values);
     }
 
     @Override
@@ -114,7 +112,9 @@ public sealed interface AttributeValue {
   /** A set of numbers: not empty, no duplicates by value. */
   record NS(List<BigDecimal> values) implements AttributeValue {
     public NS {
-      values = values.stream().map(Numbers::normalize).toList();
+      if (!(values instanceof EncodedList)) {
+        values = values.stream().map(Numbers::normalize).toList();
+      }
     }
 
     @Override
@@ -136,7 +136,7 @@ public sealed interface AttributeValue {
   /** A set of byte strings: not empty, no duplicates. */
   record BS(List<Bytes> values) implements AttributeValue {
     public BS {
-      values = List.copyOf(values);
+      values = EncodedList.immutable(values);
     }
 
     @Override
@@ -158,7 +158,7 @@ public sealed interface AttributeValue {
   /** A map that keeps insertion order. Keys may be empty strings. */
   record M(Map<String, AttributeValue> values) implements AttributeValue {
     public M {
-      values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
+      values = EncodedMap.immutable(values);
     }
 
     @Override
@@ -170,7 +170,7 @@ public sealed interface AttributeValue {
   /** A list. */
   record L(List<AttributeValue> values) implements AttributeValue {
     public L {
-      values = List.copyOf(values);
+      values = EncodedList.immutable(values);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.stillpoint.format.item;
 
 import io.stillpoint.api.bytes.Bytes;
+import java.nio.BufferOverflowException;
 import java.util.Arrays;
 
 /** A growable byte buffer. Unlike {@code ByteArrayOutputStream}, it is not synchronized. */
 public final class BytesBuilder {
+  private final int maxLength;
   private byte[] array;
   private int length;
 
@@ -14,7 +16,13 @@ public final class BytesBuilder {
 
   /** Creates a buffer with at least the given initial capacity in bytes. */
   public BytesBuilder(int capacity) {
-    array = new byte[Math.max(16, capacity)];
+    this(Math.max(16, capacity), Integer.MAX_VALUE - 8);
+  }
+
+  /** Creates a buffer that throws {@link BufferOverflowException} beyond a length in bytes. */
+  BytesBuilder(int capacity, int maxLength) {
+    array = new byte[capacity];
+    this.maxLength = maxLength;
   }
 
   public BytesBuilder append(int b) {
@@ -100,7 +108,10 @@ public final class BytesBuilder {
   private void ensureCapacity(int additional) {
     int needed = Math.addExact(length, additional);
     if (needed > array.length) {
-      int doubled = array.length > Integer.MAX_VALUE / 2 ? Integer.MAX_VALUE - 8 : array.length * 2;
+      if (needed > maxLength) {
+        throw new BufferOverflowException();
+      }
+      int doubled = (int) Math.min(maxLength, 2L * array.length);
       array = Arrays.copyOf(array, Math.max(needed, doubled));
     }
   }

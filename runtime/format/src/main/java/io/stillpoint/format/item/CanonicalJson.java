@@ -1,6 +1,7 @@
 package io.stillpoint.format.item;
 
 import io.stillpoint.api.bytes.Bytes;
+import java.nio.BufferOverflowException;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
@@ -45,6 +46,18 @@ public final class CanonicalJson {
   }
 
   /**
+   * Encodes an item, without allocating much more than {@code maxBytes}.
+   *
+   * @throws BufferOverflowException if the result would be longer
+   * @throws IllegalArgumentException as for {@link #encode(Map)}
+   */
+  public static Bytes encode(Map<String, AttributeValue> item, int maxBytes) {
+    BytesBuilder out = new BytesBuilder(Math.min(512, maxBytes), maxBytes);
+    append(out, item);
+    return out.toBytes();
+  }
+
+  /**
    * Encodes one value, such as {@code {"S":"text"}}.
    *
    * @throws IllegalArgumentException as for {@link #encode(Map)}
@@ -83,9 +96,10 @@ public final class CanonicalJson {
   }
 
   /**
-   * Decodes an item.
+   * Decodes an item. A container of thousands of values keeps referring to the JSON and decodes its
+   * elements on each access, so that the result takes little more heap than the JSON.
    *
-   * @return an unmodifiable map in input order
+   * @return an unmodifiable map, in input order if the input is sorted
    * @throws IllegalArgumentException if the input is not canonical; the message gives the byte
    *     offset
    */

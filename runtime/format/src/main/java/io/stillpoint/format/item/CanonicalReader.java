@@ -18,20 +18,35 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
-/** A strict recursive-descent parser for {@link CanonicalJson}. */
+/**
+ * A strict recursive-descent parser for {@link CanonicalJson}.
+ *
+ * <p>As objects, the tiny values of one legal item can take 20 MB. The parser therefore validates a
+ * large container but keeps only the offsets of its elements, which it decodes again on access.
+ */
 final class CanonicalReader {
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long EACH_BYTE = 0x0101010101010101L;
 
+  /** The most names and values, at any depth, of a container that is decoded. Any vector fits. */
+  private static final int MAX_DECODED_VALUES = 5_000;
+
   private final byte[] in;
   private int position;
+  private int valuesRead;
 
   CanonicalReader(byte[] in) {
+    this(in, 0);
+  }
+
+  private CanonicalReader(byte[] in, int position) {
     this.in = in;
+    this.position = position;
   }
 
   void expectEnd() {
@@ -41,19 +56,107 @@ final class CanonicalReader {
   }
 
   Map<String, AttributeValue> readMembers(int depth) {
-    Map<String, AttributeValue> members = new LinkedHashMap<>();
+    Elements<String> names = new Elements<>(CanonicalReader::readString);
+    Elements<AttributeValue> values = new Elements<>(reader -> reader.readValue(depth));
     expect('{');
     if (!accept('}')) {
       do {
-        String name = readString();
+        names.read();
         expect(':');
-        if (members.put(name, readValue(depth)) != null) {
-          throw syntaxError("duplicate name");
-        }
+        values.read();
       } while (accept(','));
       expect('}');
     }
+    return values.isLarge() ? encodedMap(names, values) : decodedMap(names.decoded, values.decoded);
+  }
+
+  private Map<String, AttributeValue> decodedMap(List<String> names, List<AttributeValue> values) {
+    Map<String, AttributeValue> members = new LinkedHashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      if (members.put(names.get(i), values.get(i)) != null) {
+        throw syntaxError("duplicate name");
+      }
+    }
     return Collections.unmodifiableMap(members);
+  }
+
+  private EncodedMap encodedMap(Elements<String> names, Elements<AttributeValue> values) {
+    List<String> unsorted = names.toList();
+    int[] order =
+        IntStream.range(0, unsorted.size())
+            .boxed()
+            .sorted(Comparator.comparing(unsorted::get, Strings.UTF8_ORDER))
+            .mapToInt(Integer::intValue)
+            .toArray();
+    EncodedList<String> sorted = names.encodedInOrder(order);
+    for (int i = 1; i < sorted.size(); i++) {
+      if (sorted.get(i - 1).equals(sorted.get(i))) {
+        throw syntaxError("duplicate name");
+      }
+    }
+    return new EncodedMap(sorted, values.encodedInOrder(order));
+  }
+
+  /** Reads the elements of one container, and keeps them decoded only while it is small. */
+  private final class Elements<T> {
+    private final Function<CanonicalReader, T> decoder;
+    private final int valuesBefore = valuesRead;
+    private final List<T> decoded = new ArrayList<>();
+    private int[] offsets = new int[8];
+    private int count;
+
+    /** Elements that are encoded containers, by offset. An access need not scan them again. */
+    private final Map<Integer, T> large = new HashMap<>();
+
+    Elements(Function<CanonicalReader, T> decoder) {
+      this.decoder = decoder;
+    }
+
+    T read() {
+      int offset = position;
+      int before = ++valuesRead;
+      T element = decoder.apply(CanonicalReader.this);
+      if (count == offsets.length) {
+        offsets = Arrays.copyOf(offsets, 2 * count);
+      }
+      offsets[count++] = offset;
+      if (isLargeSince(before)) {
+        large.put(offset, element);
+      }
+      if (isLarge()) {
+        decoded.clear();
+      } else {
+        decoded.add(element);
+      }
+      return element;
+    }
+
+    boolean isLarge() {
+      return isLargeSince(valuesBefore);
+    }
+
+    List<T> toList() {
+      return isLarge() ? encoded(in, Arrays.copyOf(offsets, count), decoder, large) : decoded;
+    }
+
+    /** Returns the elements at the given indexes. */
+    EncodedList<T> encodedInOrder(int[] order) {
+      return encoded(in, Arrays.stream(order).map(i -> offsets[i]).toArray(), decoder, large);
+    }
+  }
+
+  private boolean isLargeSince(int valuesBefore) {
+    return valuesRead - valuesBefore > MAX_DECODED_VALUES;
+  }
+
+  private static <T> EncodedList<T> encoded(
+      byte[] in, int[] offsets, Function<CanonicalReader, T> decoder, Map<Integer, T> large) {
+    return new EncodedList<>(
+        offsets,
+        offset -> {
+          T element = large.get(offset);
+          return element == null ? decoder.apply(new CanonicalReader(in, offset)) : element;
+        });
   }
 
   /**
@@ -171,9 +274,14 @@ final class CanonicalReader {
           }
           case "M" -> new AttributeValue.M(readMembers(descend(depth)));
           case "L" -> readList(descend(depth));
-          case "SS" -> new AttributeValue.SS(readSet(this::readString, Strings.UTF8_ORDER));
-          case "NS" -> new AttributeValue.NS(readSet(this::readNumber, Comparator.naturalOrder()));
-          case "BS" -> new AttributeValue.BS(readSet(this::readBinary, Comparator.naturalOrder()));
+          case "SS" ->
+              new AttributeValue.SS(readSet(CanonicalReader::readString, Strings.UTF8_ORDER));
+          case "NS" ->
+              new AttributeValue.NS(
+                  readSet(CanonicalReader::readNumber, Comparator.naturalOrder()));
+          case "BS" ->
+              new AttributeValue.BS(
+                  readSet(CanonicalReader::readBinary, Comparator.naturalOrder()));
           default -> throw syntaxError("unknown attribute type");
         };
     expect('}');
@@ -181,31 +289,30 @@ final class CanonicalReader {
   }
 
   private AttributeValue readList(int depth) {
-    List<AttributeValue> elements = new ArrayList<>();
+    Elements<AttributeValue> elements = new Elements<>(reader -> reader.readValue(depth));
     expect('[');
     if (!accept(']')) {
       do {
-        elements.add(readValue(depth));
+        elements.read();
       } while (accept(','));
       expect(']');
     }
-    return new AttributeValue.L(elements);
+    return new AttributeValue.L(elements.toList());
   }
 
-  private <T> List<T> readSet(Supplier<T> element, Comparator<T> order) {
-    List<T> elements = new ArrayList<>();
+  private <T> List<T> readSet(Function<CanonicalReader, T> decoder, Comparator<T> order) {
+    Elements<T> elements = new Elements<>(decoder);
     expect('[');
     T last = null;
     do {
-      T next = element.get();
+      T next = elements.read();
       if (last != null && order.compare(last, next) >= 0) {
         throw syntaxError("unsorted or duplicate set element");
       }
-      elements.add(next);
       last = next;
     } while (accept(','));
     expect(']');
-    return elements;
+    return elements.toList();
   }
 
   private int descend(int depth) {

@@ -7,6 +7,8 @@ import io.stillpoint.protocol.memory.MemoryBudget;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +16,38 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException}.
  */
 public record JsonFields(Json.Obj object) {
+  /** Above the 42 MB that the values of a legal item can be charged. */
+  private static final long MAX_ITEM_TREE_BYTES = 48L << 20;
+
   /** Parses a document whose size the caller has limited. */
   public static JsonFields parse(Bytes json) {
-    try (MemoryBudget.Reservation unlimited =
-        MemoryBudget.forRequests(Long.MAX_VALUE).newReservation()) {
-      return new JsonFields(JsonReader.parse(json, unlimited));
+    return parse(json, Long.MAX_VALUE, null);
+  }
+
+  /** Parses a document from outside, and rejects it if it has more values than one item can. */
+  public static JsonFields parseItem(Bytes json) {
+    return parse(json, JsonReader.textBytes(json) + MAX_ITEM_TREE_BYTES, null);
+  }
+
+  /**
+   * Like {@link #parseItem}, but for a document with any number of items, of which only one is a
+   * tree at a time. The result has an empty object in the place of each item.
+   *
+   * @param pointers matches the JSON Pointers (RFC 6901) of the items
+   * @param onItem receives each item, and must not keep it. The document can still prove malformed
+   */
+  public static JsonFields parseItems(Bytes json, Pattern pointers, Consumer<Json.Obj> onItem) {
+    return parse(
+        json,
+        JsonReader.textBytes(json) + MAX_ITEM_TREE_BYTES,
+        new JsonReader.Parts(pointers, onItem));
+  }
+
+  private static JsonFields parse(Bytes json, long maxBytes, JsonReader.@Nullable Parts parts) {
+    try (MemoryBudget.Reservation memory = MemoryBudget.forRequests(maxBytes).newReservation()) {
+      return new JsonFields(JsonReader.parse(json, memory, parts));
+    } catch (MemoryBudget.TooLargeException e) {
+      throw new IllegalArgumentException("more values than an item can have", e);
     } catch (ServiceException e) {
       throw new IllegalArgumentException(
           Throwables.message(e).isEmpty() ? "not a valid JSON object" : e.getMessage(), e);

@@ -18,9 +18,14 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a request body into a {@link Json} tree, in linear time and with recursion bounded by
@@ -82,15 +87,37 @@ public final class JsonReader {
    */
   private static final int COPIES = 3;
 
+  /** The most tiny values that one document remembers for sharing. */
+  private static final int MAX_SHARED_VALUES = 4096;
+
+  private static final Set<String> TINY_TYPES = Set.of("S", "N", "B", "BOOL", "NULL");
+
+  /**
+   * The objects of a document that go to a consumer one at a time. The tree has an empty object in
+   * the place of each.
+   *
+   * @param pointers matches their JSON Pointers (RFC 6901)
+   */
+  record Parts(Pattern pointers, Consumer<Json.Obj> consumer) {}
+
   private final JsonParser parser;
   private final MemoryBudget.Reservation memory;
+
+  /** Null if there are none, and while one is being parsed. */
+  private @Nullable Parts parts;
+
+  /** The tiny attribute values so far, or null if the document is too short to gain by sharing. */
+  private final @Nullable Map<String, Json.Obj> shared;
 
   /** Bytes counted but not yet reserved from the memory budget. */
   private long unreservedBytes;
 
-  private JsonReader(JsonParser parser, MemoryBudget.Reservation memory) {
+  private JsonReader(
+      JsonParser parser, MemoryBudget.Reservation memory, @Nullable Parts parts, boolean shares) {
     this.parser = parser;
     this.memory = memory;
+    this.parts = parts;
+    shared = shares ? new HashMap<>() : null;
   }
 
   /**
@@ -103,9 +130,19 @@ public final class JsonReader {
    *     error if the budget is exhausted
    */
   public static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory) {
+    return parse(body, memory, null);
+  }
+
+  /** Returns the bytes that a document is charged for its text, before any of its values. */
+  static long textBytes(Bytes body) {
+    return (long) COPIES * body.length();
+  }
+
+  static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory, @Nullable Parts parts) {
     try (JsonParser parser = open(body)) {
-      JsonReader reader = new JsonReader(parser, memory);
-      reader.charge((long) COPIES * body.length());
+      JsonReader reader =
+          new JsonReader(parser, memory, parts, body.length() > STREAMING_THRESHOLD);
+      reader.charge(textBytes(body));
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw malformed();
       }
@@ -165,7 +202,7 @@ public final class JsonReader {
     Json first = value(parser.nextToken(), depth);
     if (parser.nextToken() == JsonToken.END_OBJECT) {
       // Fast path: nearly every attribute value is an object with one member.
-      return new Json.Obj(Collections.singletonMap(name, first));
+      return singleMember(name, first);
     }
     Map<String, Json> members = new LinkedHashMap<>();
     members.put(name, first);
@@ -175,6 +212,59 @@ public final class JsonReader {
       }
     } while (parser.nextToken() != JsonToken.END_OBJECT);
     return new Json.Obj(Collections.unmodifiableMap(members));
+  }
+
+  /** Shares the nodes of values like {@code {"N":"1"}}, of which one item can have 400,000. */
+  private Json.Obj singleMember(String name, Json value) {
+    Json.Obj object = new Json.Obj(Collections.singletonMap(name, value));
+    String key = shared == null ? null : sharingKey(name, value);
+    if (shared == null || key == null) {
+      return object;
+    }
+    if (shared.size() == MAX_SHARED_VALUES) {
+      shared.clear();
+    }
+    Json.Obj earlier = shared.putIfAbsent(key, object);
+    if (earlier == null) {
+      return object;
+    }
+    // The object itself stays charged, for the attribute value that it becomes.
+    charge(-(MEMBER_BYTES + VALUE_BYTES));
+    return earlier;
+  }
+
+  /**
+   * Identifies a tiny value, or returns null for any other. A hash map stays fast with colliding
+   * keys only if they are comparable, as strings are.
+   */
+  private static @Nullable String sharingKey(String type, Json value) {
+    if (!TINY_TYPES.contains(type)) {
+      return null;
+    }
+    if (value instanceof Json.Str text) {
+      return text.value().length() <= 2 ? type + ":" + text.value() : null;
+    }
+    return value instanceof Json.Bool ? type + "=" + value : null;
+  }
+
+  /** Parses a nested object, and passes it on if it is one of the {@link Parts}. */
+  private Json.Obj objectOrPart(int depth) throws IOException {
+    Parts wanted = parts;
+    if (wanted == null
+        || !wanted
+            .pointers()
+            .matcher(parser.getParsingContext().pathAsPointer().toString())
+            .matches()) {
+      return object(depth);
+    }
+    long reservedBefore = memory.bytes();
+    long unreservedBefore = unreservedBytes;
+    parts = null;
+    wanted.consumer().accept(object(depth));
+    parts = wanted;
+    memory.resize(reservedBefore);
+    unreservedBytes = unreservedBefore;
+    return EMPTY;
   }
 
   private String member() throws IOException {
@@ -201,7 +291,7 @@ public final class JsonReader {
       case VALUE_TRUE -> Json.Bool.TRUE;
       case VALUE_FALSE -> Json.Bool.FALSE;
       case VALUE_NULL -> Json.Null.INSTANCE;
-      case START_OBJECT -> object(nextDepth(depth));
+      case START_OBJECT -> objectOrPart(nextDepth(depth));
       case START_ARRAY -> array(nextDepth(depth));
       default -> throw malformed();
     };

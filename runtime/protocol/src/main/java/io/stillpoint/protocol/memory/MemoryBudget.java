@@ -20,6 +20,16 @@ public final class MemoryBudget {
   /** Maximum item size (Developer Guide, "Quotas"). */
   public static final long MAX_ITEM_BYTES = 400 * 1024;
 
+  /**
+   * The most keys to read from a backend at once. Such a read has no byte limit, and an item's JSON
+   * can have 4 MB, so this many fill at most a quarter of the heap.
+   */
+  public static final int MAX_KEYS_PER_READ =
+      (int) Math.max(1, Math.min(1_000, Runtime.getRuntime().maxMemory() / (16 << 20)));
+
+  /** Enough for the largest string or binary item, which a request may hold without reserving. */
+  private static final long UNCOVERED_BYTES = MAX_ITEM_BYTES * 3 / 2;
+
   /** Responses get a smaller share because each exists in several copies while it is built. */
   private static final int RESPONSE_HEAP_DIVISOR = 8;
 
@@ -75,6 +85,11 @@ public final class MemoryBudget {
   /** Creates a request budget of one quarter of the maximum heap. */
   public static MemoryBudget forRequests() {
     return forRequests(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
+  }
+
+  /** Creates a budget of one quarter of the maximum heap for the stored items that writes read. */
+  public static MemoryBudget forWrites() {
+    return new MemoryBudget("Writes", Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
   }
 
   /** Returns an empty reservation for one request or response. */
@@ -144,6 +159,20 @@ public final class MemoryBudget {
             + (capacity >> 10)
             + " KB of memory available to them. Send the request again, or give the server a "
             + "larger heap.");
+  }
+
+  /** The ValidationException for a request that needs more than the whole budget. */
+  public static final class TooLargeException extends ServiceException {
+    private static final long serialVersionUID = 1L;
+
+    private TooLargeException(long capacity) {
+      super(
+          ErrorType.VALIDATION,
+          "Parsing the request needs more than the "
+              + (capacity >> 10)
+              + " KB of memory available to requests. Send fewer values at once, or give the "
+              + "server a larger heap.");
+    }
   }
 
   /**
@@ -246,11 +275,7 @@ public final class MemoryBudget {
      */
     public void grow(long more) {
       if (bytes + more > capacity) {
-        throw ServiceException.validation(
-            "Parsing the request needs more than the "
-                + (capacity >> 10)
-                + " KB of memory available to requests. Send fewer values at once, or give the "
-                + "server a larger heap.");
+        throw new TooLargeException(capacity);
       }
       if (!tryAcquire(more)) {
         throw exhaustedError();
@@ -293,6 +318,35 @@ public final class MemoryBudget {
       if (bytes < needed) {
         throw exhaustedError();
       }
+    }
+
+    /**
+     * Grows this reservation, without waiting, to cover items that have been read. What was
+     * reserved beforehand follows their DynamoDB size, but their JSON can be ten times as long.
+     *
+     * @param needed the total in bytes. More than the whole budget counts as the whole budget
+     * @return false if the bytes are not free, in which case the caller must drop the items
+     */
+    public boolean tryCover(long needed) {
+      long missing = Math.min(needed, capacity) - bytes;
+      if (missing <= UNCOVERED_BYTES) {
+        return true;
+      }
+      boolean acquired = tryAcquire(missing);
+      bytes += acquired ? missing : 0;
+      return acquired;
+    }
+
+    /** Like {@link #tryCover}, but throws SERVICE_UNAVAILABLE instead of returning false. */
+    public void cover(long needed) {
+      if (!tryCover(needed)) {
+        throw exhaustedError();
+      }
+    }
+
+    /** Returns whether a number of bytes is more than the whole budget. */
+    public boolean exceedsBudget(long needed) {
+      return needed > capacity;
     }
 
     /** Sets this reservation to the bytes actually in use, even if that exceeds the budget. */

@@ -10,6 +10,8 @@ import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.item.ItemSize;
+import io.stillpoint.protocol.error.ServiceException;
+import java.nio.BufferOverflowException;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,15 @@ import org.jspecify.annotations.Nullable;
  * reads never parse it. Not thread-safe.
  */
 public final class StoredItem {
+  /**
+   * The longest JSON of an item that can be written, on which the memory limits and the backup
+   * format rely. Only tens of thousands of numbers like 1E125 exceed it within the item size limit.
+   */
+  public static final int MAX_JSON_BYTES = 4_000_000;
+
+  /** The most JSON per byte of size: in a set, a number of two bytes can have 132 characters. */
+  private static final int MAX_EXPANSION = 70;
+
   private final long size;
   private @Nullable Map<String, AttributeValue> attributes;
   private @Nullable Bytes json;
@@ -92,6 +103,19 @@ public final class StoredItem {
               : CanonicalJson.encode(requireNonNull(attributes));
     }
     return json;
+  }
+
+  /** Throws a ValidationException if the item's JSON would exceed {@link #MAX_JSON_BYTES}. */
+  public void requireStorable() {
+    if (json == null && size * MAX_EXPANSION > MAX_JSON_BYTES) {
+      try {
+        json = CanonicalJson.encode(attributes(), MAX_JSON_BYTES);
+      } catch (BufferOverflowException e) {
+        throw ServiceException.validation(
+            "The item takes more than 4 MB as JSON, in which numbers have no exponent. Store fewer"
+                + " numbers of extreme magnitude in one item.");
+      }
+    }
   }
 
   /** Returns the value to store in the items space under the item's key. */

@@ -41,6 +41,16 @@ class JsonReaderTest {
   }
 
   @Test
+  void rejectsItemWithMoreValuesThanAnyLegalOne() {
+    JsonFields.parseItem(Bytes.utf8("{\"L\":[" + "{\"S\":\"\"},".repeat(409_599) + "{}]}"));
+    Bytes zeros = Bytes.utf8("{\"L\":[" + "0,".repeat(2_000_000) + "0]}");
+    assertEquals(
+        "more values than an item can have",
+        assertThrows(IllegalArgumentException.class, () -> JsonFields.parseItem(zeros))
+            .getMessage());
+  }
+
+  @Test
   void nullIsAbsent() {
     assertNull(Parsed.json(Bytes.utf8("{\"a\":null}")).get("a"));
   }

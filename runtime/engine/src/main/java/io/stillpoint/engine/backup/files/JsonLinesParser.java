@@ -46,7 +46,7 @@ final class JsonLinesParser implements ItemParser {
   /** Parses any DynamoDB JSON that PutItem accepts. */
   static ItemParser validating(InputStream in) {
     return new JsonLinesParser(
-        in, text -> StoredItem.of(ImportTable.item(JsonFields.parse(text).object())));
+        in, text -> StoredItem.of(ImportTable.item(JsonFields.parseItem(text).object())));
   }
 
   @Override

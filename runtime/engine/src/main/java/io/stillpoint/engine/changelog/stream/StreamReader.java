@@ -17,8 +17,10 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.GetShardIterator;
 import io.stillpoint.protocol.model.ShardIterator;
+import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.StreamRef;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StreamReader {
   /** The size limit of a response (API Reference, GetRecords). */
-  public static final long MAX_PAGE_BYTES = 1 << 20;
+  private static final long MAX_PAGE_BYTES = 1 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamReader.class);
 
@@ -243,9 +245,9 @@ public final class StreamReader {
    * Reads the records at an iterator. The page can be empty even if later records exist in the log,
    * but never because writes are waiting to be sequenced: if that fails, so does this method.
    *
-   * @param maxBytes only the first record may exceed this size
+   * @param memory an empty reservation, which grows to cover the chunks and the page
    */
-  public Records read(ShardIterator from, int limit, long maxBytes) {
+  public Records read(ShardIterator from, int limit, MemoryBudget.Reservation memory) {
     if (from.issued().plus(ShardIterator.LIFETIME).isBefore(now)) {
       throw new ServiceException(
           ErrorType.EXPIRED_ITERATOR,
@@ -259,13 +261,20 @@ public final class StreamReader {
     List<LogRecord> records = new ArrayList<>();
     long bytes = 0;
     for (int reads = 0; reads < MAX_READS && isBeforeEnd(next); reads++) {
-      for (Chunk chunk : log.chunks(Chunk.numberAt(next.position()), endChunk())) {
+      if (memory.bytes() == 0) {
+        // The size of a chunk is unknown until it has been read, and one image can have this much.
+        memory.reserve(StoredItem.MAX_JSON_BYTES, log.deadlines().get());
+      }
+      List<Chunk> chunks = log.chunks(Chunk.numberAt(next.position()), endChunk());
+      // Decoding copies the chunks.
+      memory.cover(bytes + 2 * chunks.stream().mapToLong(each -> each.value().length()).sum());
+      for (Chunk chunk : chunks) {
         if (!chunk.bookmarkAt(next.position()).equals(next)) {
           throw rolledBack();
         }
         for (LogRecord record : select(chunk, shard, next.position())) {
           bytes += record.change().length();
-          if (records.size() == limit || (bytes > maxBytes && !records.isEmpty())) {
+          if (records.size() == limit || (bytes > MAX_PAGE_BYTES && !records.isEmpty())) {
             return page(shard, records, chunk.bookmarkAt(record.position()));
           }
           records.add(record);
@@ -275,7 +284,7 @@ public final class StreamReader {
     }
     if (records.isEmpty() && !isBeforeEnd(next) && !caughtUp && !span().isClosed()) {
       requireCaughtUp();
-      return read(from, limit, maxBytes);
+      return read(from, limit, memory);
     }
     return page(shard, records, next);
   }

@@ -44,7 +44,7 @@ public record GetItemOperation(DataPlane engine) implements Operation {
 
     @Override
     public CompletionStage<Bytes> run(Deadline deadline, MemoryBudget.Reservation memory) {
-      return reader.get(account, lookup, deadline).thenApply(this::response);
+      return reader.get(account, lookup, memory, deadline).thenApply(this::response);
     }
 
     private Bytes response(List<ReadItem> items) {

@@ -123,20 +123,24 @@ final class BatchEntry {
                     if (items == 0) {
                       throw memory.exhaustedError();
                     }
-                    return run(engine, account, capacity, deadline);
+                    return run(engine, account, capacity, memory, deadline);
                   })
               .thenAccept(json -> item = json);
         });
   }
 
   private CompletionStage<Bytes> run(
-      DataPlane engine, String account, CapacityReport capacity, Deadline deadline) {
+      DataPlane engine,
+      String account,
+      CapacityReport capacity,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
     PointRead read = this.read;
     return read == null
         ? write().execute(engine.writer(), account, capacity, deadline)
         : engine
             .reader()
-            .get(account, read.lookup(), deadline)
+            .get(account, read.lookup(), memory, deadline)
             .thenApply(items -> read.result(items.get(0), capacity));
   }
 

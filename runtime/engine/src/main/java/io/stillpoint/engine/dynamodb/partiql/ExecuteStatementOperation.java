@@ -66,7 +66,7 @@ public record ExecuteStatementOperation(DataPlane engine, TableAccess access, St
         return (deadline, memory) ->
             engine
                 .reader()
-                .get(account, read.lookup(), deadline)
+                .get(account, read.lookup(), memory, deadline)
                 .thenApply(items -> response(read.result(items.get(0), capacity), capacity));
       }
       PagedSelect select = new PagedSelect(statement, table.definition());

@@ -160,14 +160,10 @@ public record StreamOperations(
     return Call.blocking(
         List.of(ref.table()),
         (deadline, memory) -> {
-          // Reserve only once the stream is open: polls that wait for a slow instance must not use
-          // up the budget.
+          // The reader reserves only once the stream is open: polls that wait for a slow instance
+          // must not use up the budget.
           Function<StreamReader, StreamReader.Records> page =
-              reader ->
-                  reader.read(
-                      request.iterator(),
-                      request.limit(),
-                      memory.reserve(StreamReader.MAX_PAGE_BYTES, deadline).bytes());
+              reader -> reader.read(request.iterator(), request.limit(), memory);
           return StreamResponses.records(
               read(caller, ref, deadline, page), settings.current().region());
         });

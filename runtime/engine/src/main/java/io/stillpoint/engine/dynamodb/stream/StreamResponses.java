@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamResponses {
   private static final int EVENT_ID_BYTES = 16;
 
+  /** Roughly the JSON around one record, or around a page. */
+  private static final int FIELDS_BYTES = 512;
+
   private StreamResponses() {}
 
   /** Writes a page of ListStreams. Streams beyond the limit only show that another page follows. */
@@ -86,7 +89,9 @@ final class StreamResponses {
   }
 
   static Bytes records(StreamReader.Records page, String region) {
-    JsonWriter out = new JsonWriter().object();
+    int capacity =
+        page.records().stream().mapToInt(record -> record.change().length() + FIELDS_BYTES).sum();
+    JsonWriter out = new JsonWriter(capacity + FIELDS_BYTES).object();
     if (page.next() != null) {
       out.member("NextShardIterator", page.next().encode());
     }

@@ -20,36 +20,31 @@ import java.util.concurrent.CompletionStage;
  * requested attributes.
  */
 record BaseItemFetcher(
-    ReadSource source,
-    boolean consistent,
-    StorageEngine storage,
-    ReadOffloader offloader,
-    Deadline deadline) {
+    ReadSource source, boolean consistent, StorageEngine storage, Deadline deadline) {
 
-  /**
-   * Returns the item for each index entry, or null where the entry has since been removed. Each
-   * item is a version that had this entry.
-   */
-  CompletionStage<List<StoredItem>> fetch(List<Entry> entries) {
+  /** Reads the item that each index entry names. An absent item is null. */
+  CompletionStage<List<Entry>> fetch(List<Entry> entries) {
     if (entries.isEmpty()) {
       return Stages.completed(List.of());
     }
-    List<IndexEntry> parsed =
-        entries.stream().map(entry -> IndexEntry.read(entry.value())).toList();
-    return storage
-        .readEach(
-            List.of(source.table().at()),
-            parsed.stream().map(this::itemKey).toList(),
-            consistent,
-            deadline)
-        .thenCompose(items -> offloader.process(items, () -> match(entries, parsed, items)));
+    return storage.readEach(
+        List.of(source.table().at()),
+        entries.stream().map(entry -> itemKey(IndexEntry.read(entry.value()))).toList(),
+        consistent,
+        deadline);
   }
 
-  private List<StoredItem> match(List<Entry> entries, List<IndexEntry> parsed, List<Entry> items) {
+  /**
+   * Returns the fetched item for each index entry, or null where the entry has since been removed.
+   * Each item is a version that had this entry.
+   */
+  List<StoredItem> match(List<Entry> entries, List<Entry> items) {
     List<StoredItem> result = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry item = items.get(i);
-      boolean unchanged = item != null && item.writeId().equals(parsed.get(i).baseWriteId());
+      boolean unchanged =
+          item != null
+              && item.writeId().equals(IndexEntry.read(entries.get(i).value()).baseWriteId());
       StoredItem image = StoredItem.ofNullable(item);
       result.add(
           unchanged

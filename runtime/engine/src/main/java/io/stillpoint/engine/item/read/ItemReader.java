@@ -45,7 +45,7 @@ public final class ItemReader {
   /** Keys per backend read while the items may be large. */
   private static final int LARGE_ITEMS_PER_READ = 5;
 
-  private static final int SMALL_ITEMS_PER_READ = 25;
+  private static final int SMALL_ITEMS_PER_READ = Math.min(25, MemoryBudget.MAX_KEYS_PER_READ);
   private static final int SMALL_ITEM_BYTES = 16 * 1024;
 
   private final TableAccess access;
@@ -58,14 +58,24 @@ public final class ItemReader {
     offloader = new ReadOffloader(access.workers());
   }
 
-  /** Returns one result per key, in order. Reserves no memory, so it suits only a few keys. */
-  public CompletionStage<List<ReadItem>> get(String account, KeyLookup lookup, Deadline deadline) {
+  /**
+   * Reads a few keys.
+   *
+   * @param memory empty for a single key, or with room for an item of the maximum size per key. It
+   *     grows if the items' JSON is longer
+   * @return the results for the first key and as many others as there is memory for, in order
+   */
+  public CompletionStage<List<ReadItem>> get(
+      String account, KeyLookup lookup, MemoryBudget.Reservation memory, Deadline deadline) {
+    long earlierBytes =
+        Math.max(0, memory.bytes() - lookup.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
     TableAccess.Callback<List<Entry>> read =
         (table, storage) -> {
           List<ReadKey> keys = lookup.encode(table);
           meter.admitItems(table, lookup.keys());
           return storage
               .readEach(List.of(table.at()), keys, lookup.consistent(), deadline)
+              .thenApply(entries -> coveredPrefix(entries, memory, earlierBytes))
               .thenApply(
                   entries -> {
                     entries.forEach(
@@ -77,6 +87,18 @@ public final class ItemReader {
     return access
         .withTable(account, lookup.table(), deadline, read)
         .thenCompose(entries -> offloader.process(entries, () -> lookup.project(entries)));
+  }
+
+  private static List<Entry> coveredPrefix(
+      List<Entry> entries, MemoryBudget.Reservation memory, long earlierBytes) {
+    List<Entry> prefix = entries;
+    while (!memory.tryCover(earlierBytes + ReadOffloader.storedBytes(prefix))) {
+      if (prefix.size() == 1) {
+        throw memory.exhaustedError();
+      }
+      prefix = new ArrayList<>(prefix.subList(0, prefix.size() - 1));
+    }
+    return prefix;
   }
 
   private static long sizeOf(@Nullable Entry entry) {
@@ -138,7 +160,7 @@ public final class ItemReader {
                 outOfMemory = count == 0;
                 return outOfMemory
                     ? Stages.completed(List.<ReadItem>of())
-                    : get(account, lookup.slice(items.size(), count), deadline);
+                    : get(account, lookup.slice(items.size(), count), memory, deadline);
               })
           .thenApply(
               read -> {
@@ -195,7 +217,8 @@ public final class ItemReader {
           tables.values().forEach(table -> admit(table, lookups));
           List<TableRevision> revisions = tables.values().stream().map(TableHandle::at).toList();
           CompletionStage<?> reserved =
-              memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
+              keys.size() <= MemoryBudget.MAX_KEYS_PER_READ
+                      && memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
                   ? Stages.completed(memory)
                   : Stages.offload(
                       offloader.workers(),
@@ -220,8 +243,10 @@ public final class ItemReader {
         .withTables(account, refs, deadline, read)
         .thenCompose(
             entries -> {
-              memory.resize(ReadOffloader.storedBytes(entries));
               addItemSizes(0, entries);
+              long storedBytes = requireWithinBudget(ReadOffloader.storedBytes(entries), memory);
+              memory.cover(storedBytes);
+              memory.resize(storedBytes);
               return offloader.process(entries, () -> project(lookups, entries));
             });
   }
@@ -284,6 +309,16 @@ public final class ItemReader {
       itemBytes = addItemSizes(itemBytes, entries);
       memory.close();
       from += count;
+    }
+    return requireWithinBudget(storedBytes, memory);
+  }
+
+  /** Refuses a transaction that is too large for the heap only because its JSON is so long. */
+  private static long requireWithinBudget(long storedBytes, MemoryBudget.Reservation memory) {
+    if (storedBytes > 2 * MAX_TRANSACTION_BYTES && memory.exceedsBudget(storedBytes)) {
+      throw ServiceException.validation(
+          "The items need more than the memory available to responses. Read fewer items at once,"
+              + " or give the server a larger heap.");
     }
     return storedBytes;
   }

@@ -2,6 +2,7 @@ package io.stillpoint.engine.item.read;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ final class PageBounds {
   private int scanned;
   private long size;
   private long storedSize;
+  private long coveredBytes;
 
   /**
    * Creates the bounds of an empty page.
@@ -37,7 +39,24 @@ final class PageBounds {
   }
 
   private long capacity() {
-    return memory == null ? MAX_PAGE_BYTES : memory.bytes();
+    return memory == null ? MAX_PAGE_BYTES : Math.min(MAX_PAGE_BYTES, memory.bytes());
+  }
+
+  /**
+   * Grows the page's reservation to cover the bytes of another backend read.
+   *
+   * @return false if memory is short, so that the page must end before that read
+   * @throws ServiceException SERVICE_UNAVAILABLE instead, if the page is still empty
+   */
+  boolean tryCover(long storedBytes) {
+    coveredBytes += storedBytes;
+    if (memory == null || memory.tryCover(coveredBytes)) {
+      return true;
+    }
+    if (scanned == 0) {
+      throw memory.exhaustedError();
+    }
+    return false;
   }
 
   /**

@@ -29,7 +29,7 @@ final class PageReader {
   /**
    * Limits over-reading when items are fetched for a local index: three large items fill a page.
    */
-  private static final int MAX_FETCHES_PER_READ = 25;
+  private static final int MAX_FETCHES_PER_READ = Math.min(25, MemoryBudget.MAX_KEYS_PER_READ);
 
   private static final int UNFILTERED_ENTRIES_PER_READ = 1_000;
 
@@ -175,12 +175,25 @@ final class PageReader {
                       : page.entries().stream()
                           .filter(entry -> only.contains(entry.key()))
                           .toList();
+              if (!bounds.tryCover(ReadOffloader.storedBytes(kept))) {
+                return Stages.completed(false);
+              }
               return selection.fetchesItems()
-                  ? new BaseItemFetcher(source, spec.consistent(), storage, offloader, deadline)
-                      .fetch(kept)
-                      .thenApply(fetched -> advance(page, kept, fetched))
+                  ? fetchAndAdvance(page, kept, deadline)
                   : offloader.process(kept, () -> advance(page, kept, null));
             });
+  }
+
+  private CompletionStage<Boolean> fetchAndAdvance(Page page, List<Entry> kept, Deadline deadline) {
+    BaseItemFetcher fetcher = new BaseItemFetcher(source, spec.consistent(), storage, deadline);
+    return fetcher
+        .fetch(kept)
+        .thenCompose(
+            fetched ->
+                bounds.tryCover(ReadOffloader.storedBytes(fetched))
+                    ? offloader.process(
+                        fetched, () -> advance(page, kept, fetcher.match(kept, fetched)))
+                    : Stages.completed(false));
   }
 
   private boolean advance(Page page, List<Entry> kept, @Nullable List<StoredItem> fetched) {

@@ -2,6 +2,7 @@ package io.stillpoint.engine.item.write;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
@@ -10,11 +11,14 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,9 +53,16 @@ final class OptimisticCommit {
    */
   private static final long MAX_INLINE_BYTES = 64 * 1024;
 
+  /** A stored item is on the heap as its entry, its JSON and its next version. */
+  private static final int COPIES = 3;
+
+  /** Heap per byte of JSON syntax, for an update that has to decode every value of a list. */
+  private static final int DECODED_BYTES_PER_SYNTAX_BYTE = 8;
+
   private final CombinedWrite combined;
   private final KeyQueues queues;
   private final Executor workers;
+  private final MemoryBudget.Reservation memory;
   private final StorageEngine storage;
 
   /** The first write to each item. If that write is blind, the item is not read. */
@@ -70,7 +81,10 @@ final class OptimisticCommit {
 
   private int conflicts;
 
-  OptimisticCommit(CombinedWrite combined, KeyQueues queues, Executor workers) {
+  /** Creates a commit that charges the items it reads to a reservation, which the caller closes. */
+  OptimisticCommit(
+      CombinedWrite combined, KeyQueues queues, Executor workers, MemoryBudget.Reservation memory) {
+    this.memory = memory;
     this.combined = combined;
     this.queues = queues;
     this.workers = workers;
@@ -90,7 +104,7 @@ final class OptimisticCommit {
   CompletionStage<WritePlan> run() {
     List<ItemWrite> reading = new ArrayList<>(firstWrites);
     reading.removeIf(ItemWrite::isBlind);
-    return read(storage, reading, combined.deadline())
+    return readWithinBudget(reading)
         .thenCompose(
             found -> {
               Iterator<Entry> entries = found.iterator();
@@ -99,6 +113,55 @@ final class OptimisticCommit {
               storedIsUnverified = queues.close(combined);
               return attemptOnSuitableThread();
             });
+  }
+
+  /** Reads many items in parts, to give up before they exhaust the heap. */
+  private CompletionStage<List<Entry>> readWithinBudget(List<ItemWrite> writes) {
+    int limit = MemoryBudget.MAX_KEYS_PER_READ;
+    if (writes.size() <= limit) {
+      return read(storage, writes, combined.deadline());
+    }
+    List<Entry> found = new ArrayList<>();
+    return Stages.loop(
+            () -> {
+              List<ItemWrite> part =
+                  writes.subList(found.size(), Math.min(writes.size(), found.size() + limit));
+              return read(storage, part, combined.deadline())
+                  .thenApply(
+                      entries -> {
+                        found.addAll(entries);
+                        reserve(found);
+                        return found.size() < writes.size();
+                      });
+            })
+        .thenCompose(
+            done ->
+                needsAtomicRead(writes)
+                    ? read(storage, writes, combined.deadline())
+                    : Stages.completed(found));
+  }
+
+  /**
+   * Reserves the heap for evaluating writes to stored items, of which some may be null.
+   *
+   * @throws LimitExceededException if there are several, and they exceed the whole budget
+   * @throws ServiceException SERVICE_UNAVAILABLE if other writes are using the memory
+   */
+  private void reserve(List<Entry> items) {
+    long bytes = 0;
+    for (Entry item : items) {
+      if (item != null) {
+        long length = item.value().length();
+        long syntax = Math.max(0, length - EntryHeader.sizeIn(item.value()));
+        bytes += COPIES * length + DECODED_BYTES_PER_SYNTAX_BYTE * syntax;
+      }
+    }
+    if (items.size() > 1 && memory.exceedsBudget(bytes)) {
+      throw new LimitExceededException(
+          "The stored items need more than the memory available to writes. Write fewer items at"
+              + " once, or give the server a larger heap.");
+    }
+    memory.cover(bytes);
   }
 
   /**
@@ -112,21 +175,24 @@ final class OptimisticCommit {
     }
     List<TableRevision> tables = new ArrayList<>(1);
     List<ReadKey> keys = new ArrayList<>(writes.size());
-    boolean atomic = false;
     for (ItemWrite write : writes) {
       TableRevision table = write.table().at();
       if (!tables.contains(table)) {
         tables.add(table);
       }
       keys.add(write.address());
-      atomic |= !write.action().isBlind();
     }
-    return atomic
+    return needsAtomicRead(writes)
         ? storage.read(tables, keys, true, deadline)
         : storage.readEach(tables, keys, true, deadline);
   }
 
+  private static boolean needsAtomicRead(List<ItemWrite> writes) {
+    return !writes.stream().allMatch(write -> write.action().isBlind());
+  }
+
   private CompletionStage<WritePlan> attemptOnSuitableThread() {
+    reserve(stored);
     return needsLock() || bytesToEvaluate() > MAX_INLINE_BYTES
         ? Stages.offload(workers, this::attempt).thenCompose(stage -> stage)
         : attempt();

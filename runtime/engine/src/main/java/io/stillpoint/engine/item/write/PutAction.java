@@ -29,6 +29,7 @@ public record PutAction(StoredItem item, Precondition precondition) implements I
     if (IndexEntries.exceedsItemSizeLimit(table, item)) {
       throw ServiceException.validation("Item size has exceeded the maximum allowed size");
     }
+    item.requireStorable();
     precondition.validate(table);
   }
 

@@ -75,6 +75,7 @@ public record UpdateAction(
     if (IndexEntries.exceedsItemSizeLimit(table, item)) {
       throw ServiceException.validation(TOO_LARGE);
     }
+    item.requireStorable();
     return new Effect(Change.Kind.PUT, item, result);
   }
 

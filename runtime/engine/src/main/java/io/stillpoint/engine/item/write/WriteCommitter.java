@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.ExpiryTimer;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteCommitter {
   private final KeyQueues queues = new KeyQueues();
   private final ExpiryTimer timer = new ExpiryTimer(this::failExpired);
+  private final MemoryBudget budget = MemoryBudget.forWrites();
   private final Executor workers;
 
   /**
@@ -84,9 +86,11 @@ public final class WriteCommitter {
    * @param next called after the last commit, whether or not it succeeded
    */
   private void commit(CombinedWrite combined, Runnable next) {
-    Stages.call(() -> new OptimisticCommit(combined, queues, workers).run())
+    MemoryBudget.Reservation memory = budget.newReservation();
+    Stages.call(() -> new OptimisticCommit(combined, queues, workers, memory).run())
         .whenComplete(
             (plan, failure) -> {
+              memory.close();
               if (failure == null) {
                 next.run();
                 combined.complete(plan);

@@ -28,6 +28,7 @@ import io.stillpoint.engine.backend.BatchSizers;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
@@ -56,11 +57,11 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   /** Small enough for a backend that locks each key individually. */
   private static final int CHANGES_PER_BATCH = 100;
 
-  /** Bounds memory use: an item can be 400 KB. */
-  private static final int KEYS_PER_READ = 16;
+  /** Bounds memory use: an item can be 400 KB, and its JSON 4 MB. */
+  private static final int KEYS_PER_READ = Math.min(16, MemoryBudget.MAX_KEYS_PER_READ);
 
   /** A larger read size that saves round trips while the entries are small. */
-  private static final int SMALL_KEYS_PER_READ = 64;
+  private static final int SMALL_KEYS_PER_READ = Math.min(64, MemoryBudget.MAX_KEYS_PER_READ);
 
   private static final long SMALL_ENTRY_BYTES = 4 << 10;
 

@@ -40,6 +40,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.protocol.model.GetShardIterator;
 import io.stillpoint.protocol.model.ShardIterator;
 import io.stillpoint.protocol.model.StoredItem;
@@ -484,7 +485,8 @@ class ChangeLogTest {
 
   private ErrorType failure(ShardIterator iterator) {
     StreamReader reader = new StreamReader(log, sequencer, iterator.stream());
-    return assertThrows(ServiceException.class, () -> reader.read(iterator, 1, 1)).type();
+    MemoryBudget.Reservation memory = MemoryBudget.forResponses().newReservation();
+    return assertThrows(ServiceException.class, () -> reader.read(iterator, 1, memory)).type();
   }
 
   private void configure(ChangeLogSettings settings) {

@@ -75,7 +75,7 @@ class RequestMemoryTest {
 
   @Test
   void returns503WhileBudgetIsInUse() {
-    String large = put(list(8_000));
+    String large = put(list(12_000));
     try (MemoryBudget.Reservation others = memory.newReservation()) {
       others.grow(CAPACITY * 3 / 4);
       Client.Reply rejected = server.send("PutItem", large);
@@ -85,6 +85,17 @@ class RequestMemoryTest {
       server.ok("PutItem", put("{'S':'" + "x".repeat(10_000) + "'}"));
     }
     server.ok("PutItem", large);
+  }
+
+  @Test
+  void refusesItemWhoseNumbersExpandBeyondFourMegabytes() {
+    String numbers = "{'L':[" + "{'N':'1e125'},".repeat(7_999) + "{'N':'1e125'}]}";
+    server.ok("PutItem", put(numbers));
+    String refusal =
+        server.fails(
+            "UpdateItem",
+            "{'TableName':'tab','Key':{'h':{'S':'a'}},'UpdateExpression':'SET a = v, b = v, c = v'}");
+    assertTrue(refusal.startsWith("ValidationException: The item takes more than 4 MB"), refusal);
   }
 
   @Test
