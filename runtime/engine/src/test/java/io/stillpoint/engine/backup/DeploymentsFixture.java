@@ -86,12 +86,8 @@ abstract class DeploymentsFixture {
         () -> {
           server.service.continuous().wake();
           server.service.continuous().archiveNow(definition);
-          return server
-              .service
-              .continuous()
-              .latest(definition)
-              .filter(w -> w.latest().isAfter(now))
-              .isPresent();
+          return server.service.continuous().archives(definition).windows().stream()
+              .anyMatch(w -> w.table().id().equals(definition.id()) && w.latest().isAfter(now));
         });
     return server.service.continuous().latest(definition).orElseThrow().latest();
   }

@@ -228,7 +228,7 @@ class ChangeLogTest {
             new GetShardIterator(
                 ref, shard.id(), GetShardIterator.Type.AFTER_SEQUENCE_NUMBER, first, null));
     List<BigInteger> numbers =
-        reader.read(iterator, 10, 1 << 20).records().stream()
+        reader.read(iterator, 10, MemoryBudget.forResponses().newReservation()).records().stream()
             .map(record -> new BigInteger(shard.sequenceNumber(record)))
             .toList();
     assertEquals(2, numbers.size());
