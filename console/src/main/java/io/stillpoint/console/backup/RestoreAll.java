@@ -1,5 +1,6 @@
 package io.stillpoint.console.backup;
 
+import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.Shell;
@@ -59,6 +60,9 @@ final class RestoreAll {
     if (masterKey != null && !masterKey.isAbsolute()) {
       throw CommandException.usageError(
           "Give the absolute path of the master key: the server reads it.");
+    } else if (resumeTtl && command.noWait) {
+      throw CommandException.usageError(
+          "TTL can resume only once the restores have ended. Omit --no-wait or --resume-ttl.");
     }
     DisasterRecovery recovery = shell.service(DisasterRecovery.class);
     var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources);
@@ -106,11 +110,11 @@ final class RestoreAll {
     Set<String> warnings = new TreeSet<>();
     for (TableStep table : started.tables()) {
       if (table.action() == Action.BLOCKED) {
-        failures.add(table.table() + ": " + table.note());
+        failures.add(name(table) + ": " + table.note());
       } else if (table.action() == Action.RESTORING) {
         JobSummary job = command.follow(shell, table.job());
         if (job.finished() && !job.state().equals("COMPLETED")) {
-          failures.add(table.table() + ": " + job.problem());
+          failures.add(name(table) + ": " + job.problem());
         } else if (job.finished() && !job.problem().isEmpty()) {
           warnings.add(job.problem());
         }
@@ -120,6 +124,11 @@ final class RestoreAll {
         .filter(key -> key.action() == Action.BLOCKED)
         .forEach(key -> failures.add("Key " + key.name() + ": " + key.note()));
     return new Outcome(failures, warnings);
+  }
+
+  private static String name(TableStep table) {
+    String account = AccountOption.unlessDefault(table.account());
+    return account.isEmpty() ? table.table() : table.table() + " of account " + account;
   }
 
   private static String format(Plan plan) {
