@@ -21,7 +21,7 @@ function progress({ state, progress: scanned, compared, differences }) {
   if (state === 'FINISHING' && scanned.elapsedMillis > 0) return progressBar('Final comparison', scanned);
   if (['COPYING', 'COMPARING'].includes(state)) return progressBar(format.words(state), scanned);
   return [
-    bar('progressbar', 'Copy', 1, ['STOPPED', 'UNAVAILABLE', 'UNCONFIRMED'].includes(state) ? 'bad' : 'good'),
+    bar('progressbar', 'Copy', 1, ['STOPPED', 'UNAVAILABLE', 'UNSIGNED'].includes(state) ? 'bad' : 'good'),
     compared ? caption(`Compared ${format.time(compared)}`, `${format.plural(differences, 'item')} repaired`)
       : caption('Not compared yet'),
   ];

@@ -41,7 +41,7 @@ abstract class MigrationCommand extends ShellCommand {
             "The migration of '"
                 + table
                 + "' has stopped. Remove the cause, and run migration:resync.");
-      } else if (migration.state().equals("UNCONFIRMED")) {
+      } else if (migration.state().equals("UNSIGNED")) {
         throw CommandException.failedWithOutput(
             render(List.of(migration)),
             "This server does not run the migration of '" + table + "'.");

@@ -60,8 +60,7 @@ public interface Migrations {
    * @param source the source's endpoint and table
    * @param state {@code COPYING}, {@code CATCHING_UP}, {@code FOLLOWING}, {@code COMPARING}, {@code
    *     FINISHING} or {@code FINISHED}; {@code STOPPED} after a gap; {@code UNAVAILABLE} if the
-   *     copy's instance is; {@code UNCONFIRMED} if this server's master key has not signed the
-   *     source
+   *     copy's instance is; {@code UNSIGNED} if this server's master key has not signed the source
    * @param progress the items of the latest copy or comparison
    * @param lag the copy has every change that is older than this. Until it has first caught up,
    *     this is its age; once it is finished, zero

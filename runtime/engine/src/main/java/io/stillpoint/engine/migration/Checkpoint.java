@@ -9,11 +9,11 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.MigrationState.CatchingUp;
+import io.stillpoint.engine.migration.MigrationState.Compared;
 import io.stillpoint.engine.migration.MigrationState.Comparing;
-import io.stillpoint.engine.migration.MigrationState.Confirmed;
-import io.stillpoint.engine.migration.MigrationState.Confirming;
 import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.engine.migration.MigrationState.Draining;
+import io.stillpoint.engine.migration.MigrationState.FinalComparison;
 import io.stillpoint.engine.migration.MigrationState.FinishRequest;
 import io.stillpoint.engine.migration.MigrationState.Finishing;
 import io.stillpoint.engine.migration.MigrationState.Following;
@@ -63,7 +63,7 @@ final class Checkpoint {
   record Pass(long items, long differences, @Nullable Duration duration) {}
 
   /**
-   * Text for the operator, on which nothing depends.
+   * Text for the operator.
    *
    * @param source the source's endpoint and table
    * @param problem why the migration waits, fails or has stopped, or empty
@@ -178,8 +178,8 @@ final class Checkpoint {
 
   /** Returns the running comparison, or null. */
   @Nullable ComparisonProgress comparison() {
-    if (state instanceof Confirming confirming) {
-      return confirming.comparison();
+    if (state instanceof FinalComparison last) {
+      return last.comparison();
     }
     return state instanceof Comparing comparing ? comparing.comparison() : null;
   }
@@ -266,8 +266,8 @@ final class Checkpoint {
   }
 
   void completeComparison(Instant now) {
-    if (state instanceof Confirming confirming) {
-      completeFinalComparison(confirming, now);
+    if (state instanceof FinalComparison last) {
+      completeFinalComparison(last, now);
       return;
     }
     Comparing comparing = require(Comparing.class);
@@ -280,14 +280,14 @@ final class Checkpoint {
    * A difference shows that the stream has withheld changes, so its silence does not mean that the
    * writes have stopped. Only a second comparison without differences does.
    */
-  private void completeFinalComparison(Confirming confirming, Instant now) {
+  private void completeFinalComparison(FinalComparison last, Instant now) {
     long differences = differences();
-    recordPass(confirming.comparison().scan(), confirming.repairedBefore() + differences, now);
+    recordPass(last.comparison().scan(), last.repairedBefore() + differences, now);
     compared = now;
     if (differences == 0) {
-      state = new Confirmed(confirming.request());
-    } else if (confirming.repairedBefore() == 0) {
-      state = new Confirming(confirming.request(), ComparisonProgress.startingAt(now), differences);
+      state = new Compared(last.request());
+    } else if (last.repairedBefore() == 0) {
+      state = new FinalComparison(last.request(), ComparisonProgress.startingAt(now), differences);
       note(
           List.of(
               "The stream has withheld changes. They were repaired, and the comparison is repeated."));
@@ -306,10 +306,14 @@ final class Checkpoint {
     return state instanceof Following || state instanceof Finishing;
   }
 
-  /** Begins to finish, in place of any earlier request. */
+  /** Begins to finish, in place of any earlier request. A final comparison goes on. */
   void requestFinish(FinishRequest request, boolean trustsStream) {
     if (!canFinish()) {
       throw new IllegalStateException("Cannot finish while " + state.label());
+    }
+    if (state instanceof FinalComparison running && !trustsStream) {
+      state = new FinalComparison(request, running.comparison(), running.repairedBefore());
+      return;
     }
     state = new Draining(request, trustsStream);
     note(List.of());
@@ -317,13 +321,13 @@ final class Checkpoint {
 
   void beginFinalComparison(Instant now) {
     FinishRequest request = require(Draining.class).request().renew(now);
-    state = new Confirming(request, ComparisonProgress.startingAt(now), 0);
+    state = new FinalComparison(request, ComparisonProgress.startingAt(now), 0);
   }
 
   /** Keeps a request to finish from expiring while its comparison goes on. */
   void renewFinishRequest(Instant now) {
-    if (state instanceof Confirming old) {
-      state = new Confirming(old.request().renew(now), old.comparison(), old.repairedBefore());
+    if (state instanceof FinalComparison old) {
+      state = new FinalComparison(old.request().renew(now), old.comparison(), old.repairedBefore());
     }
   }
 

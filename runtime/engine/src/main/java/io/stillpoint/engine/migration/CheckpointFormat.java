@@ -11,11 +11,11 @@ import io.stillpoint.engine.migration.Checkpoint.Messages;
 import io.stillpoint.engine.migration.Checkpoint.Pass;
 import io.stillpoint.engine.migration.Checkpoint.StreamPosition;
 import io.stillpoint.engine.migration.MigrationState.CatchingUp;
+import io.stillpoint.engine.migration.MigrationState.Compared;
 import io.stillpoint.engine.migration.MigrationState.Comparing;
-import io.stillpoint.engine.migration.MigrationState.Confirmed;
-import io.stillpoint.engine.migration.MigrationState.Confirming;
 import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.engine.migration.MigrationState.Draining;
+import io.stillpoint.engine.migration.MigrationState.FinalComparison;
 import io.stillpoint.engine.migration.MigrationState.FinishRequest;
 import io.stillpoint.engine.migration.MigrationState.Finishing;
 import io.stillpoint.engine.migration.MigrationState.Following;
@@ -71,9 +71,9 @@ final class CheckpointFormat {
     out.member("finishExpires", format(request == null ? null : request.expires()));
     if (state instanceof Draining draining) {
       out.member("trustsStream", draining.trustsStream());
-    } else if (state instanceof Confirming confirming) {
-      out.member("repairedBefore", confirming.repairedBefore());
-    } else if (state instanceof Confirmed) {
+    } else if (state instanceof FinalComparison comparing) {
+      out.member("repairedBefore", comparing.repairedBefore());
+    } else if (state instanceof Compared) {
       out.member("confirmed", true);
     }
   }
@@ -152,9 +152,10 @@ final class CheckpointFormat {
     } else if (phase == Phase.COPYING) {
       return readCopying(json);
     } else if (has(json, "repairedBefore")) {
-      return new Confirming(readRequest(json), readComparison(json), json.number("repairedBefore"));
+      return new FinalComparison(
+          readRequest(json), readComparison(json), json.number("repairedBefore"));
     } else if (has(json, "confirmed")) {
-      return new Confirmed(readRequest(json));
+      return new Compared(readRequest(json));
     } else if (json.flag("comparing")) {
       return new Comparing(readComparison(json), phase == Phase.FOLLOWING);
     } else if (json.number("quietSeconds") > 0) {

@@ -93,7 +93,7 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
             && !migration.problem().equals(Slots.waitReason(migration.instance()));
     boolean late = migration.lag().compareTo(MAX_LAG) > 0;
     return switch (migration.state()) {
-      case "STOPPED", "UNAVAILABLE", "UNCONFIRMED" -> true;
+      case "STOPPED", "UNAVAILABLE", "UNSIGNED" -> true;
       case "FOLLOWING", "FINISHING" -> late;
       case "COMPARING" -> late && (failing || migration.compared().isPresent());
       default -> late && failing;

@@ -199,7 +199,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
             table.name(),
             copy.instance(),
             messages.source(),
-            unsigned.isPresent() ? "UNCONFIRMED" : state,
+            unsigned.isPresent() ? "UNSIGNED" : state,
             progress(checkpoint, table.isMigrating()),
             table.isMigrating() ? lag : Duration.ZERO,
             Optional.ofNullable(checkpoint.compared()),

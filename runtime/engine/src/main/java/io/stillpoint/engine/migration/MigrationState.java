@@ -74,11 +74,11 @@ sealed interface MigrationState {
    *
    * @param repairedBefore the repairs of the final comparison that this one repeats, or 0
    */
-  record Confirming(FinishRequest request, ComparisonProgress comparison, long repairedBefore)
+  record FinalComparison(FinishRequest request, ComparisonProgress comparison, long repairedBefore)
       implements Finishing {}
 
   /** The final comparison has found no difference, and the stream gets a last look. */
-  record Confirmed(FinishRequest request) implements Finishing {}
+  record Compared(FinishRequest request) implements Finishing {}
 
   /**
    * Changes were missed, and nothing happens until an operator resynchronizes the copy.

@@ -7,10 +7,10 @@ import io.stillpoint.engine.backup.files.SourceCursor;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.migration.MigrationState.CatchingUp;
-import io.stillpoint.engine.migration.MigrationState.Confirmed;
-import io.stillpoint.engine.migration.MigrationState.Confirming;
+import io.stillpoint.engine.migration.MigrationState.Compared;
 import io.stillpoint.engine.migration.MigrationState.Copying;
 import io.stillpoint.engine.migration.MigrationState.Draining;
+import io.stillpoint.engine.migration.MigrationState.FinalComparison;
 import io.stillpoint.engine.migration.MigrationState.FinishRequest;
 import io.stillpoint.engine.migration.MigrationState.Finishing;
 import io.stillpoint.engine.migration.MigrationState.Stopped;
@@ -151,7 +151,7 @@ final class MigrationWorker implements AutoCloseable {
       // Also after a failure, because the shards that were read have moved on.
       MigrationState state = checkpoint.state();
       if (stream.changedPages() != changedPages
-          && (state instanceof Confirming || state instanceof Confirmed)) {
+          && (state instanceof FinalComparison || state instanceof Compared)) {
         refuseToFinish(STILL_WRITTEN);
       }
     }
@@ -205,7 +205,10 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   private void compare(ComparisonProgress progress, Deadline until) {
-    boolean complete = acquireSlot() && comparison(progress).step(until);
+    if (!acquireSlot()) {
+      return;
+    }
+    boolean complete = comparison(progress).step(until);
     checkpoint.renewFinishRequest(context.now());
     if (complete) {
       checkpoint.completeComparison(context.now());

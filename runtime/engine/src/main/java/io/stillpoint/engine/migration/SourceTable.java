@@ -103,7 +103,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
             type.isEmpty()
                 ? "HTTP status " + reply.status() + " without a DynamoDB error. Check the URL."
                 : type + ":";
-        // A source whose database was restored rejects the position in its stream as invalid.
+        // A source may reject a position as invalid after a restore of its database.
         throw new SourceException(
             type,
             (failed + cause + " " + message).strip(),
@@ -142,13 +142,19 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
     try {
       return scanOnce(schema, segment, after, limit);
     } catch (SourceException e) {
-      if (e.is(TOO_LARGE) && limit > 1) {
+      if (e.is(TOO_LARGE) && limit == 1) {
+        throw itemTooLarge();
+      } else if (e.is(TOO_LARGE)) {
         return scan(schema, segment, after, Math.max(1, limit / SPLIT));
       } else if (after != null && e.is("ValidationException")) {
         throw new SourceException(SourceException.CURSOR_REFUSED, Throwables.message(e), false);
       }
       throw e;
     }
+  }
+
+  private static SourceException itemTooLarge() {
+    return SourceException.fatal("The source has an item that takes more than 4 MB as JSON.");
   }
 
   private ScanPage scanOnce(KeySchema schema, int segment, @Nullable String after, int limit) {
@@ -186,8 +192,10 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
       try {
         keys = batchGet(schema, keys, items);
       } catch (SourceException e) {
-        if (!e.is(TOO_LARGE) || keys.size() == 1) {
+        if (!e.is(TOO_LARGE)) {
           throw e;
+        } else if (keys.size() == 1) {
+          throw itemTooLarge();
         }
         int size = Math.max(1, keys.size() / SPLIT);
         for (int from = 0; from < keys.size(); from += size) {

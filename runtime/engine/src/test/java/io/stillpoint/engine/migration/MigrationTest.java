@@ -842,7 +842,7 @@ class MigrationTest {
             contacted.getAsBoolean()
                 || target.monitor.check(MigrationJobs.QUEUE).toString().contains("was changed"));
     assertFalse(contacted.getAsBoolean(), "[OPS-5/signed]");
-    assertEquals("UNCONFIRMED", status().state());
+    assertEquals("UNSIGNED", status().state());
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
     assertContains("file:/secret", target.signatures.unconfirmed().get(0).content());
     target.migrations.abort(ACCOUNT, "Orders");
@@ -857,7 +857,7 @@ class MigrationTest {
     // An earlier version has stored no signature.
     target.signatures.revoke(SourceRecord.key(target.engine.open("Orders").id()));
     restart(Duration.ZERO, () -> change(1));
-    assertContains("masterkey:confirm", awaitState("UNCONFIRMED").problem());
+    assertContains("masterkey:confirm", awaitState("UNSIGNED").problem());
     assertEquals(Set.of(), target.addresses);
 
     target.signatures.confirm(target.signatures.unconfirmed());
