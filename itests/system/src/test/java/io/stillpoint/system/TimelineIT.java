@@ -196,6 +196,7 @@ class TimelineIT {
         try (Server second = new Server("second-" + wrong, backend.config(wrong))) {
           second.awaitRefusal("is not the database that another server has been using");
 
+          assertFalse(second.run("backend:info", "extra").contains("--discard-writes"));
           assertFalse(second.run("backend:recover", "--dry-run").contains("--discard-writes"));
           assertFails(
               second.run("backend:recover", "Orders", "--forget", "--discard-writes"),

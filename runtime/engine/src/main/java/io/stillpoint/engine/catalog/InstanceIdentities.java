@@ -78,6 +78,12 @@ public final class InstanceIdentities {
   private Optional<String> unreadable = Optional.empty();
   private volatile boolean homeVerified;
 
+  /**
+   * Whether the witnesses belong to the metadata store that this server uses. Without an identity
+   * file, they may be left from one that the operator has replaced.
+   */
+  private volatile boolean witnessesValid;
+
   InstanceIdentities(
       BackendDirectory backends,
       NameRegistry registry,
@@ -95,6 +101,7 @@ public final class InstanceIdentities {
         }
       }
       saved.putAll(identities);
+      witnessesValid = boundHome().isPresent();
     } catch (IOException e) {
       unreadable = Optional.of(Throwables.message(e));
     }
@@ -133,6 +140,10 @@ public final class InstanceIdentities {
       } else if (problem.isPresent()) {
         backends.admission().reject(lease, problem.get());
         return;
+      }
+      if (home && !witnessesValid) {
+        registry.timelines().forgetAll(requireNonNull(folder));
+        witnessesValid = true;
       }
       Verdict verdict = registry.timelines().verify(lease, deadline);
       if (verdict.equals(Verdict.ADMITTED) && folder != null) {

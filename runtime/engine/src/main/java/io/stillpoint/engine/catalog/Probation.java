@@ -1,5 +1,6 @@
 package io.stillpoint.engine.catalog;
 
+import io.stillpoint.engine.catalog.timeline.History;
 import io.stillpoint.engine.catalog.timeline.InstanceRecord;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
@@ -34,12 +35,13 @@ final class Probation {
   /**
    * Records a reading, and begins anew if the address or the registered timeline has changed.
    *
-   * @param ownStamp the number of the database's stamp, which may not be registered yet
+   * @param found the database's history, whose stamp may not be registered yet; null if it has none
    */
-  void observe(String address, InstanceRecord registered, long ownStamp) {
+  void observe(String address, InstanceRecord registered, @Nullable History found) {
     String timeline = registered.history().current().id();
     stamp = registered.history().stamp().number();
     if (start == null || !start.address().equals(address) || !start.timeline().equals(timeline)) {
+      long ownStamp = found == null ? 0 : found.stamp().number();
       start = new Start(address, timeline, registered.heartbeats(), Math.max(stamp, ownStamp));
       restartTimer();
     } else if (registered.heartbeats() != heartbeats) {

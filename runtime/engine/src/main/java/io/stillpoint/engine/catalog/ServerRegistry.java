@@ -38,6 +38,9 @@ public final class ServerRegistry {
 
   static final String COLLECTION = "server";
 
+  /** The key in a report's instances that stands for all those that it does not name. */
+  public static final String ANY_OTHER = "*";
+
   private static final String CONTACT = "contact";
   private static final String INSTANCES = "instances";
   private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
@@ -67,7 +70,9 @@ public final class ServerRegistry {
       Map<String, AttributeValue> details) {
     /** Assumes that a server that does not report its instances serves them all. */
     public Reach reach(String instance) {
-      return instances == null ? Reach.SERVING : instances.getOrDefault(instance, Reach.NONE);
+      return instances == null
+          ? Reach.SERVING
+          : instances.getOrDefault(instance, instances.getOrDefault(ANY_OTHER, Reach.NONE));
     }
 
     /** Returns the instances that the server is known to serve. */

@@ -137,9 +137,15 @@ final class TimelineCheck {
 
   /** Handles a new instance, a new metadata store, and data from a version without stamps. */
   private Verdict verifyUnregistered() {
+    InstanceRecord last = witness.get().orElse(null);
+    if (last != null) {
+      // The metadata store was rolled back to before the instance's first stamp.
+      createRow(last);
+      return verify();
+    }
     StampEntry entry = StampEntry.read(target.storage(), target.name(), deadline);
     if (entry.history() == null && !isHome() && lacksItsTables()) {
-      return refused("has none of the instance's tables");
+      return refusedUnlessChosen("has none of the instance's tables");
     }
     try {
       registerFirst(entry);
@@ -165,13 +171,16 @@ final class TimelineCheck {
       history = History.first(now());
       entry.replace(history, now(), deadline);
     }
-    InstanceRecord first = InstanceRecord.first(history, target.address());
+    createRow(InstanceRecord.first(history, target.address()));
+  }
+
+  private void createRow(InstanceRecord record) {
     target.call(
         store ->
             store
                 .keyValues()
-                .create(Timelines.COLLECTION, target.name(), first.encode(), deadline));
-    witness.set(first);
+                .create(Timelines.COLLECTION, target.name(), record.encode(), deadline));
+    witness.set(record);
   }
 
   /**
@@ -181,10 +190,11 @@ final class TimelineCheck {
   private Verdict verifyAddress(Reading reading, History found) {
     InstanceRecord record = reading.expected();
     if (!isRegisteredAddress(record)) {
-      probation.observe(target.address(), reading.registered(), found.stamp().number());
+      probation.observe(target.address(), reading.registered(), found);
       if (probation.hasSeenNewStamp()) {
         record = record.alsoAt(target.address());
-      } else if (isUnusedByOthers()) {
+      } else if (isUnusedByOthers() && !isReportedAsServing()) {
+        LOG.info("The instance '{}' has moved to {}", target.name(), target.describe());
         record = record.movedTo(target.address());
       } else {
         return pending("Its address is new, so another server must stamp the database first.");
@@ -222,32 +232,52 @@ final class TimelineCheck {
 
   /** Handles a database that lacks the expected stamp: a copy, or one that was rolled back. */
   private Verdict verifyDivergence(Reading reading) {
+    probation.observe(target.address(), reading.registered(), reading.entry().history());
+    // After a rollback of both, the heartbeats come from servers that use this very database.
+    boolean sharedRollback = reading.isRolledBackWithStore();
+    boolean contested = !sharedRollback && probation.hasSeenHeartbeat();
+    boolean unused = sharedRollback || isUnusedByOthers();
+    if (!holdsData()) {
+      return verifyEmptyInstance(reading, contested, unused);
+    } else if (contested || !unused) {
+      return deferToOthers(contested);
+    }
+    return verifyRollback(reading);
+  }
+
+  private Verdict verifyEmptyInstance(Reading reading, boolean contested, boolean unused) {
+    if (unused) {
+      History replaced = branch(reading, Cause.REPLACEMENT);
+      register(reading, reading.expected().seen(replaced).movedTo(target.address()));
+      return Verdict.ADMITTED;
+    }
+    // Each server may have its own private database, on which no table can be placed meanwhile.
+    return target.shared() ? deferToOthers(contested) : Verdict.ADMITTED;
+  }
+
+  /** Does not offer to discard writes, because the other servers' database is healthy. */
+  private Verdict deferToOthers(boolean contested) {
+    return contested
+        ? refused(
+            "is not the database that another server has been using. Correct this server's files in etc/")
+        : pending("Its database lacks the last stamp, and other servers may still see it.");
+  }
+
+  /** Starts a timeline if the database can only have been rolled back in place. */
+  private Verdict verifyRollback(Reading reading) {
     InstanceRecord expected = reading.expected();
     History found = reading.entry().history();
-    probation.observe(target.address(), reading.registered(), 0);
-    // After a rollback of both, the heartbeats come from servers that use this very database.
-    boolean contested = probation.hasSeenHeartbeat() && !reading.isRolledBackWithStore();
-    boolean free = reading.isRolledBackWithStore() || isUnusedByOthers();
-    if (!holdsData()) {
-      if (free) {
-        History replaced = branch(reading, Cause.REPLACEMENT);
-        register(reading, expected.seen(replaced).movedTo(target.address()));
-        return Verdict.ADMITTED;
-      } else if (!target.shared()) {
-        // Each server has its own database under this name, and no table can be placed on it.
-        return Verdict.ADMITTED;
-      }
-    }
-    if (contested) {
-      return refused("is not the database that another server has been using");
-    } else if (holdsData() && !isRegisteredAddress(expected)) {
-      return refused(found == null ? "is another database" : "is an outdated copy");
-    } else if (holdsData() && found != null && expected.history().hasAbandoned(found)) {
-      return refused(
+    boolean registeredAddress = isRegisteredAddress(expected);
+    if (found == null
+        ? !registeredAddress
+        : !found.identity().equals(expected.history().identity())) {
+      return refusedUnlessChosen("is another database");
+    } else if (found != null && expected.history().hasAbandoned(found)) {
+      return refusedUnlessChosen(
           "is on a timeline that was abandoned at %s, and lacks the writes since then"
               .formatted(Timelines.format(expected.history().current().started())));
-    } else if (!free) {
-      return pending("Its database lacks the last stamp, and other servers may still see it.");
+    } else if (!registeredAddress) {
+      return refusedUnlessChosen("is an outdated copy");
     }
     register(reading, expected.seen(branch(reading, Cause.ROLLBACK)));
     LOG.warn(
@@ -308,6 +338,13 @@ final class TimelineCheck {
     return probation.isQuiet() || !target.call(this::hasOtherServers);
   }
 
+  /** Catches a server that is too slow to stamp. The reports in a copy of the home are stale. */
+  private boolean isReportedAsServing() {
+    return !isHome()
+        && registry.servers().running(deadline).stream()
+            .anyMatch(server -> server.serving().contains(target.name()));
+  }
+
   private boolean hasOtherServers(CoordinationStore store) {
     return store.hasOtherServers(deadline);
   }
@@ -341,11 +378,16 @@ final class TimelineCheck {
         "The backend instance '%s' is being verified. %s".formatted(target.name(), reason));
   }
 
-  private Verdict refused(String finding) {
+  private Verdict refusedUnlessChosen(String finding) {
+    return refused(
+        ("%s. Correct the files in etc/, or put the right database back. To serve this one anyway,"
+                + " run backend:accept %s --discard-writes")
+            .formatted(finding, target.name()));
+  }
+
+  private Verdict refused(String findingAndRemedy) {
     return Verdict.refused(
-        ("The backend instance '%1$s' is refused: %2$s %3$s. Correct the files in etc/, or put the"
-                + " right database back. To serve this one anyway, run backend:accept %1$s"
-                + " --discard-writes.")
-            .formatted(target.name(), target.describe(), finding));
+        "The backend instance '%s' is refused: %s %s."
+            .formatted(target.name(), target.describe(), findingAndRemedy));
   }
 }

@@ -40,6 +40,8 @@ public final class Timelines {
   /** How often each server verifies and stamps each instance. */
   public static final Duration INTERVAL = Duration.ofSeconds(2);
 
+  private static final Duration MAX_STAMP_AGE = Duration.ofMinutes(1);
+
   static final String COLLECTION = "instance";
 
   /** A check starts over whenever another server stamps the instance at the same time. */
@@ -108,6 +110,14 @@ public final class Timelines {
     return lastVerified(instance).flatMap(InstanceRecord::unacknowledgedRollback);
   }
 
+  /**
+   * Returns whether an instance has had no new stamp for so long that a restore could be missed.
+   */
+  public boolean isStampOverdue(String instance) {
+    Tracked known = instances.get(instance);
+    return known != null && known.witness().isUnchangedFor(MAX_STAMP_AGE);
+  }
+
   private Optional<InstanceRecord> lastVerified(String instance) {
     return Optional.ofNullable(instances.get(instance)).flatMap(known -> known.witness().get());
   }
@@ -115,7 +125,9 @@ public final class Timelines {
   /** Verifies and stamps an instance that is serving, and withdraws its admission if it fails. */
   public void review(String instance, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      backends.admission().decide(lease, verify(lease, deadline));
+      if (lease.properties().durable()) {
+        decide(lease, TimelineCheck::verify, deadline);
+      }
     }
   }
 
@@ -140,6 +152,12 @@ public final class Timelines {
     return check(lease, TimelineCheck::verify, deadline);
   }
 
+  /** Forgets what this server has verified, because it is starting on another metadata store. */
+  void forgetAll(Path dataFolder) {
+    instances.clear();
+    Witness.deleteAll(dataFolder);
+  }
+
   /** Returns whether a database has the last stamp that this server has verified, if any. */
   boolean isUpToDate(String instance, StorageEngine candidate, Deadline deadline) {
     History expected = history(instance).orElse(null);
@@ -160,15 +178,28 @@ public final class Timelines {
       if (lease == null) {
         throw ServiceException.validation("The instance has just changed. See backend:list.");
       }
-      backends.admission().decide(lease, check(lease, TimelineCheck::choose, deadline));
+      decide(lease, TimelineCheck::choose, deadline);
     }
   }
 
   /** Ends the warning about a serving instance's rollbacks, on all servers. */
   public void acknowledge(String instance, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      InstanceRecord unused = check(lease, TimelineCheck::acknowledge, deadline);
+      check(lease, TimelineCheck::acknowledge, deadline);
     }
+  }
+
+  /** Applies a verdict before the next check begins, so that it cannot overwrite a later one. */
+  private void decide(
+      Lease<StorageEngine> lease, Function<TimelineCheck, Verdict> action, Deadline deadline) {
+    check(
+        lease,
+        check -> {
+          Verdict verdict = action.apply(check);
+          backends.admission().decide(lease, verdict);
+          return verdict;
+        },
+        deadline);
   }
 
   private <T> T check(
@@ -179,7 +210,7 @@ public final class Timelines {
             target.name(),
             name ->
                 new Tracked(
-                    new Witness(folder, name),
+                    new Witness(folder, name, backends.clock()),
                     new Probation(backends.clock()),
                     new ReentrantLock()));
     acquire(known.lock(), target.name(), deadline);

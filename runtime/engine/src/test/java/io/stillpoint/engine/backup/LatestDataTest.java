@@ -152,7 +152,9 @@ class LatestDataTest extends DeploymentsFixture {
     }
 
     BackupServer next = start("next");
-    recover(next, new Request(null, "local", null, false));
+    Request request = new Request(null, "local", null, false);
+    assertContains("rolled back", next.recovery.plan(request).tables().get(0).note());
+    recover(next, request);
     assertEquals(2 + 1, next.contents("FarMusic").size(), "[BKP-8/timeline]");
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
@@ -291,6 +292,33 @@ class TimelinesTest {
     returned.awaitRefusal(HOME, "is on a timeline that was abandoned");
     assertEquals(Acceptance.CHOSEN, returned.recovery.accept(HOME, true));
     returned.awaitServing();
+  }
+
+  @Test
+  void remembersInstanceThatTheRestoredMetadataStoreHasNeverKnown() throws IOException {
+    Address copy = new Address("copy", outdatedCopy(extra, EXTRA));
+    first.registry.identities().refresh(deadline());
+    first.close();
+    VersionedKeyValueStore rows = home.database.coordination().keyValues();
+    long revision = rows.get(Timelines.COLLECTION, EXTRA, deadline()).orElseThrow().revision();
+    rows.delete(Timelines.COLLECTION, EXTRA, revision, deadline());
+
+    start("first", copy).awaitRefusal(EXTRA, "is an outdated copy");
+  }
+
+  @Test
+  void reportsDatabaseThatCannotBeStamped() {
+    TestBackend writable = extra.database;
+    extra.database = readOnly(writable);
+    first.stamp(EXTRA);
+
+    clock.advance(Duration.ofMinutes(2));
+    first.stamp(EXTRA);
+
+    assertTrue(first.registry.timelines().isStampOverdue(EXTRA));
+    extra.database = writable;
+    first.stamp(EXTRA);
+    assertFalse(first.registry.timelines().isStampOverdue(EXTRA));
   }
 
   @Test

@@ -33,7 +33,8 @@ class EngineMutantsTest {
           ExpiryMutants.all(),
           StatementMutants.all(),
           SharedHomeMutants.all(),
-          SwapMutants.all());
+          SwapMutants.all(),
+          TimelineMutants.all());
 
   @TempDir private static Path folder;
 

@@ -318,6 +318,10 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         note =
             "Its database was rolled back. For its other histories, see archive:list and --use. "
                 + note;
+      } else if (selector.predatesRollback(source)) {
+        note =
+            "Its database was rolled back or lost later, so this data may have writes that the table no longer had. "
+                + note;
       }
       if (source.table().isMigrating()) {
         note =

@@ -50,6 +50,9 @@ public final class ServerAdmin implements Servers {
   /** Short, so that a server appears soon after its metadata store has become available. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
+  /** How long after the engine's start a backend may still be registering its instances. */
+  private static final Duration STARTUP = Duration.ofSeconds(15);
+
   private final BundleContext context;
   private final NameRegistry registry;
   private final KeyRing keys;
@@ -57,6 +60,7 @@ public final class ServerAdmin implements Servers {
   private final ServerRegistry servers;
   private final Scheduler scheduler;
   private final Consumer<String> listener;
+  private final Countdown startup;
 
   /** Null until the first health check. */
   private volatile @Nullable Countdown nextCheck;
@@ -83,6 +87,7 @@ public final class ServerAdmin implements Servers {
     this.keys = keys;
     mover = new HomeMover(backends, registry, StepListener.none());
     servers = registry.servers();
+    startup = backends.clock().after(STARTUP);
     // Two threads, because a health check can take seconds, and a change of an instance is urgent.
     scheduler = new Scheduler(backends.clock(), "server-report", 2);
     listener = instance -> scheduler.schedule(this::reportChangedInstances, Duration.ZERO);
@@ -168,6 +173,9 @@ public final class ServerAdmin implements Servers {
     BackendDirectory backends = registry.backends();
     Map<String, Reach> instances = new TreeMap<>();
     backends.instances().forEach(state -> instances.putIfAbsent(state.name(), reachOf(state)));
+    if (!startup.hasPassed()) {
+      instances.put(ServerRegistry.ANY_OTHER, Reach.CONNECTING);
+    }
     // Requests wait for an instance whose bundle or settings are being replaced.
     Objects.requireNonNullElse(reported, Map.<String, Reach>of())
         .forEach(

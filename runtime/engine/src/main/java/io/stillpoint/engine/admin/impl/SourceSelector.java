@@ -53,16 +53,17 @@ final class SourceSelector {
   private final Listing<RestoreSource> listing;
   private final Resolver resolver;
   private final String own;
+  private final Set<String> supersededTimelines;
 
   /** The sources that the operator has chosen, by ACCOUNT/TABLE. */
   private final Map<String, RestoreSource> chosen = new HashMap<>();
 
   private final BackupService service;
-  private final boolean unlisted;
+  private final boolean includeDeleted;
 
   SourceSelector(BackupService service, NameRegistry registry, DisasterRecovery.Request request) {
     this.service = service;
-    unlisted = request.unlisted();
+    includeDeleted = request.unlisted();
     List<SavedState> states = SavedState.loadAll(service.stores().store());
     own = service.findDeployment().orElse("");
     state = select(states, request.deployment(), own);
@@ -76,6 +77,7 @@ final class SourceSelector {
     registry.listAll(TableData.defaultDeadline()).forEach(row -> foreign.add(row.table()));
     listing = Listing.all(service.stores().store());
     resolver = service.continuous().resolver(states);
+    supersededTimelines = service.continuous().timelines().superseded(states);
     request.sources().forEach(this::choose);
   }
 
@@ -114,7 +116,7 @@ final class SourceSelector {
             .findAny();
     // A deployment with tables of its own need not be the other one's replacement.
     if (candidates.size() == 1
-        && original.filter(each -> unlisted || !each.tables().isEmpty()).isEmpty()) {
+        && original.filter(each -> includeDeleted || !each.tables().isEmpty()).isEmpty()) {
       return candidates.get(0);
     }
     if (candidates.isEmpty() && requested == null) {
@@ -138,7 +140,7 @@ final class SourceSelector {
 
   /** Returns whether this deployment has recovered a table before, and no repetition is wanted. */
   boolean isDone(RestoreSource source) {
-    return !unlisted && service.wasRecovered(source.table().id());
+    return !includeDeleted && service.wasRecovered(source.table().id());
   }
 
   /** Returns whether the last archive of a source's table can restore it. */
@@ -148,6 +150,12 @@ final class SourceSelector {
         .max(RestoreSource.ORDER)
         .filter(RestoreSource::hasData)
         .isPresent();
+  }
+
+  /** Returns whether a source's database was rolled back or replaced after it had been read. */
+  boolean predatesRollback(RestoreSource source) {
+    Position position = source.position();
+    return position != null && supersededTimelines.contains(position.timeline());
   }
 
   boolean hasForked(RestoreSource source) {
@@ -197,7 +205,7 @@ final class SourceSelector {
         return new Choice(
             parts[0], parts[1], null, saved, "Its archive has no complete base copy.");
       }
-      boolean wanted = source != null || saved != null || state == null || unlisted;
+      boolean wanted = source != null || saved != null || state == null || includeDeleted;
       return new Choice(parts[0], parts[1], source, saved, wanted ? damage(name) : "");
     } catch (BackupException undecided) {
       return new Choice(parts[0], parts[1], null, saved, Throwables.message(undecided));
@@ -221,7 +229,7 @@ final class SourceSelector {
     List<RestoreSource> gone =
         sources.stream().filter(source -> !foreign.contains(source.table().id())).toList();
     List<RestoreSource> known = tableAtLoss(sources, gone, saved);
-    if (state != null && !unlisted) {
+    if (state != null && !includeDeleted) {
       // A later namesake does not count, because a client may have created it on the new server.
       return known;
     }

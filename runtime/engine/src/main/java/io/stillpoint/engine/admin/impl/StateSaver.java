@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backup.BackupService;
 import io.stillpoint.engine.backup.config.StoreOwner;
+import io.stillpoint.engine.backup.continuous.KnownTimelines;
 import io.stillpoint.engine.backup.files.SavedState;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.engine.backup.store.BackupStore;
@@ -112,8 +113,17 @@ public final class StateSaver {
     // After a recovery, the state may be the only record of a revocation.
     Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
     List<SavedState.Table> known = previous.map(SavedState::tables).orElse(List.of());
-    Set<String> abandoned = service.continuous().timelines().abandoned(previous.stream().toList());
-    SavedState next = new SavedState(id, now, describe(rows, known), active, revoked, abandoned);
+    KnownTimelines timelines = service.continuous().timelines();
+    List<SavedState> earlier = previous.stream().toList();
+    SavedState next =
+        new SavedState(
+            id,
+            now,
+            describe(rows, known),
+            active,
+            revoked,
+            timelines.abandoned(earlier),
+            timelines.superseded(earlier));
     if (previous
         .filter(next::matches)
         .filter(state -> Duration.between(state.time(), now).abs().compareTo(HEARTBEAT) < 0)

@@ -37,6 +37,18 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
     return abandoned;
   }
 
+  /** Like {@link #abandoned}, but also returns the ancestors of the current timelines. */
+  public Set<String> superseded(List<SavedState> saved) {
+    Set<String> superseded = new HashSet<>();
+    saved.forEach(state -> superseded.addAll(state.supersededTimelines()));
+    backends.instances().stream()
+        .flatMap(instance -> registry.timelines().history(instance.name()).stream())
+        .flatMap(
+            history -> history.timelines().stream().filter(each -> !each.equals(history.current())))
+        .forEach(timeline -> superseded.add(timeline.id()));
+    return superseded;
+  }
+
   /** A timeline that began on an empty database competes with none, so it abandons none. */
   private static void update(Set<String> abandoned, History history) {
     List<Timeline> newestFirst = new ArrayList<>(history.timelines());

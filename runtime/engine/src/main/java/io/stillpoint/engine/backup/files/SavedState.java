@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param revoked the IDs of all revoked keys
  * @param abandonedTimelines the IDs of the timelines that its instances have left for another
  *     branch
+ * @param supersededTimelines the IDs of all timelines of its instances but the current ones
  */
 public record SavedState(
     String deployment,
@@ -35,7 +36,8 @@ public record SavedState(
     List<Table> tables,
     Map<String, String> keys,
     Set<String> revoked,
-    Set<String> abandonedTimelines) {
+    Set<String> abandonedTimelines,
+    Set<String> supersededTimelines) {
   private static final String ROOT = "deployments/";
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 1;
@@ -112,13 +114,15 @@ public record SavedState(
         keys.object().members().keySet().stream()
             .collect(Collectors.toMap(name -> name, keys::text)),
         readIds(in, "revoked"),
-        in.object().get("abandonedTimelines") == null
-            ? Set.of()
-            : readIds(in, "abandonedTimelines"));
+        readIds(in, "abandonedTimelines"),
+        readIds(in, "supersededTimelines"));
   }
 
+  /** Returns no IDs for a member that an earlier version did not write. */
   private static Set<String> readIds(JsonFields in, String name) {
-    return in.children(name).stream().map(each -> each.text("id")).collect(Collectors.toSet());
+    return in.object().get(name) == null
+        ? Set.of()
+        : in.children(name).stream().map(each -> each.text("id")).collect(Collectors.toSet());
   }
 
   private static void writeIds(JsonWriter out, String name, Set<String> ids) {
@@ -156,6 +160,7 @@ public record SavedState(
     out.endObject();
     writeIds(out, "revoked", revoked);
     writeIds(out, "abandonedTimelines", abandonedTimelines);
+    writeIds(out, "supersededTimelines", supersededTimelines);
     out.name("tables").array();
     for (Table table : tables) {
       TableDefinition definition = table.definition();

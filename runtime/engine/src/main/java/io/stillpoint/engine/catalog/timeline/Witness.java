@@ -1,11 +1,14 @@
 package io.stillpoint.engine.catalog.timeline;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.time.EngineClock;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,13 +20,20 @@ import org.slf4j.LoggerFactory;
  * during an outage.
  *
  * <p>The file is not synced: an older or missing one only lets a rollback go unnoticed. One thread
- * at a time may call {@link #set}; {@link #get} is thread-safe.
+ * at a time may call {@link #set}; the other methods are thread-safe.
  */
 public final class Witness {
   private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
 
+  private static final String SUFFIX = ".timeline";
+
   private final @Nullable Path file;
   private volatile @Nullable InstanceRecord record;
+  private final EngineClock clock;
+
+  /** When this server started, or last saw a new stamp. */
+  private volatile long stampedNanos;
+
   private boolean failing;
 
   /**
@@ -31,8 +41,10 @@ public final class Witness {
    *
    * @param dataFolder null to keep the record only in memory
    */
-  public Witness(@Nullable Path dataFolder, String instance) {
-    file = dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + ".timeline");
+  public Witness(@Nullable Path dataFolder, String instance, EngineClock clock) {
+    this.clock = clock;
+    stampedNanos = clock.nanoTime();
+    file = dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + SUFFIX);
     try {
       record = file == null ? null : InstanceRecord.decode(Bytes.wrap(Files.readAllBytes(file)));
     } catch (NoSuchFileException e) {
@@ -42,12 +54,34 @@ public final class Witness {
     }
   }
 
+  /**
+   * Deletes the files of all instances. Logs a failure, which can only cause a needless refusal.
+   */
+  public static void deleteAll(Path dataFolder) {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(dataFolder.resolve("data"), "*" + SUFFIX)) {
+      for (Path file : files) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot delete the {} files in {}: {}", SUFFIX, dataFolder, e.toString());
+    }
+  }
+
   public Optional<InstanceRecord> get() {
     return Optional.ofNullable(record);
   }
 
+  /** Returns whether this server has seen no new stamp for some time. */
+  public boolean isUnchangedFor(Duration time) {
+    return clock.nanoTime() - stampedNanos > time.toNanos();
+  }
+
   /** Remembers a record that the metadata store has registered. Logs a failure to save it. */
   public void set(InstanceRecord registered) {
+    if (get().filter(last -> last.history().equals(registered.history())).isEmpty()) {
+      stampedNanos = clock.nanoTime();
+    }
     record = registered;
     if (file == null) {
       return;

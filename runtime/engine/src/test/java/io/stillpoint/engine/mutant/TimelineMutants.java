@@ -1,0 +1,31 @@
+package io.stillpoint.engine.mutant;
+
+import io.stillpoint.tck.mutant.Mutant;
+import java.util.List;
+
+/** Mutants that let a copy of a database serve, or overlook a rollback. */
+final class TimelineMutants {
+  private static final String TEST = "io.stillpoint.engine.catalog.TimelinesTest#";
+  private static final String CHECK = "catalog/TimelineCheck.java";
+
+  private TimelineMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.ofEngine(
+                "trusts a new address because its database has the last stamp",
+                TEST + "refusesCopyThatHasTheLatestStamp",
+                "OPS-17/fresh-copy")
+            .edit(CHECK, "if (probation.hasSeenNewStamp()) {", "if (found != null) {"),
+        Mutant.ofEngine(
+                "lets a copy take over while the other server restarts",
+                TEST + "keepsRefusingCopyAtTheSameAddressWhileTheOtherServerRestarts",
+                "OPS-17/restart")
+            .edit(CHECK, "else if (contested || !unused) {", "else if (!unused) {"),
+        Mutant.ofEngine(
+                "believes a metadata store that is behind the witness",
+                TEST + "detectsRollbackOfHomeByItsOwnMarkAfterRestart",
+                "OPS-17/home")
+            .edit(CHECK, "registered.history().isBehind(last.history())", "false"));
+  }
+}
