@@ -220,8 +220,10 @@ public final class SwapAdmin implements Swaps {
     records.forEach(record -> validate(record, next));
     if (next == State.MOVING) {
       SwapPreconditions preconditions = new SwapPreconditions(context);
-      records.forEach(
-          record -> SwapPlanner.requireNone(preconditions.checkColocation(record, records)));
+      for (SwapRecord record : records) {
+        SwapPlanner.requireNone(preconditions.checkPlacement(record));
+        SwapPlanner.requireNone(preconditions.checkColocation(record, records));
+      }
     }
     return submit(records.stream().map(record -> store(record, next)).toList());
   }

@@ -105,6 +105,15 @@ public final class SwapPreconditions {
     return "'" + target + "' has another table named '" + table + "'; see table:orphans.";
   }
 
+  /** Checks that every running server could serve the tables after the swap's next move. */
+  public List<String> checkPlacement(SwapRecord record) {
+    return record.members().stream()
+        .map(Member::target)
+        .distinct()
+        .flatMap(target -> context.registry().placementProblem(target, defaultDeadline()).stream())
+        .toList();
+  }
+
   /**
    * Checks that a move leaves behind no table that transactions write together with a member.
    *

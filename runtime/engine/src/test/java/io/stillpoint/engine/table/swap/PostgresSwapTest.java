@@ -168,6 +168,19 @@ class PostgresSwapTest {
         }
         one.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "own", false);
         one.awaitState("Music", "CUT_OVER");
+        one.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
+        one.awaitState("Music", "CUT_OVER");
+
+        // The next move back would lead to the private instance again.
+        try (TestBackend other = TestBackend.onPostgres(home, null)) {
+          AdminException refusal =
+              assertThrows(
+                  AdminException.class, () -> one.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
+          assertTrue(
+              refusal.getMessage().contains("would not find a table on 'own'"),
+              refusal.getMessage());
+          assertTrue(other.tables().isEmpty());
+        }
       }
     } finally {
       TestServer.dropDatabase(database);
