@@ -3,6 +3,8 @@ package io.stillpoint.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.Recovery;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-1")
 class RecoverCommandTest {
   private final List<String> requests = new ArrayList<>();
+  private final List<BackendSummary> instances = new ArrayList<>();
   private final TestShell.Answer recordRequest =
       arguments -> requests.add(Stream.of(arguments).skip(1).toList().toString());
 
@@ -23,8 +26,9 @@ class RecoverCommandTest {
     return new TestShell(
         TestShell.stub(
             Recovery.class,
-            Map.of(
-                "disagreements", List.of(found), "use", recordRequest, "forget", recordRequest)));
+            Map.of("disagreements", List.of(found), "use", recordRequest, "forget", recordRequest)),
+        TestShell.stub(Backends.class, Map.of("list", instances)),
+        TestShell.noBundles());
   }
 
   @Test
@@ -42,6 +46,16 @@ class RecoverCommandTest {
             .output()
             .contains("\"remedies\":[\"a remedy\"]"));
     assertEquals(List.of("[Music, pg, false, true]", "[Music, pg, false, false]"), requests);
+  }
+
+  @Test
+  void failsAndNamesInstanceThatItCouldNotCheck() {
+    instances.add(
+        new BackendSummary("pg", "postgres", "", "REFUSED", "A copy.", false, true, "key"));
+
+    String output = shell().assertFails("backend:recover --dry-run").output();
+
+    assertTrue(output.contains("'pg' could not be checked"), output);
   }
 
   @Test

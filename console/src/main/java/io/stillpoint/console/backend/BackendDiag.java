@@ -64,7 +64,9 @@ public final class BackendDiag extends ReadOnlyCommand {
     String advice =
         reason.isEmpty()
             ? "None. The instance is serving."
-            : "If this lasts, fix the cause above. The server retries automatically and reloads changed files in etc/.";
+            : status.equals("REFUSED")
+                ? "Follow the reason above. The server reloads changed files in etc/."
+                : "If this lasts, fix the cause above. The server retries automatically and reloads changed files in etc/.";
     for (BackendBundle backend : bundles.all()) {
       for (ConfiguredInstance configured : bundles.configured(backend)) {
         if (configured.instance().equals(instance)) {

@@ -6,6 +6,7 @@ import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.Recovery;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Without a TABLE, resolves the disagreements between the name registry and the instances"
             + " that need no decision, and lists the rest with their remedies. Exits with status 1"
-            + " if any remain. This command never deletes a copy.",
+            + " if any remain, or an instance cannot be checked. This command never deletes a copy.",
     footer = {
       "  backend:recover --dry-run",
       "  backend:recover",
@@ -52,7 +53,7 @@ public final class BackendRecover extends ShellCommand {
   @Mixin AccountOption account;
   @Mixin OutputFormat output;
 
-  record Report(List<String> actions, List<Disagreement> disagreements) {}
+  record Report(List<String> actions, List<Disagreement> disagreements, List<String> unchecked) {}
 
   @Override
   protected String execute(Shell shell) {
@@ -76,10 +77,18 @@ public final class BackendRecover extends ShellCommand {
       }
     }
     List<Disagreement> remaining = recovery.disagreements();
-    String report = output.render(new Report(actions, remaining), BackendRecover::format);
+    List<String> unchecked =
+        Instances.list(shell).stream()
+            .filter(row -> !Instances.isHealthy(row))
+            .map(BackendSummary::instance)
+            .toList();
+    String report =
+        output.render(new Report(actions, remaining, unchecked), BackendRecover::format);
     if (table == null && !remaining.isEmpty()) {
       throw CommandException.failedWithOutput(
           report, Formats.count(remaining.size(), "disagreement") + " to resolve.");
+    } else if (table == null && !unchecked.isEmpty()) {
+      throw CommandException.failedWithOutput(report, "The check is incomplete.");
     }
     return report;
   }
@@ -103,6 +112,11 @@ public final class BackendRecover extends ShellCommand {
     }
     if (report.disagreements().isEmpty()) {
       text.add("The reachable instances agree with the name registry.");
+    }
+    for (String skipped : report.unchecked()) {
+      text.add(
+          "'%1$s' could not be checked; see backend:diag %1$s. table:list shows its tables."
+              .formatted(skipped));
     }
     return text.toString();
   }

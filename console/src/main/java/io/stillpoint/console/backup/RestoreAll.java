@@ -158,7 +158,7 @@ final class RestoreAll {
     }
     return Stream.of(
             plan.deployment() == null
-                ? "The store has no saved state to recover from, so this plan has no keys and may include deleted tables."
+                ? "No saved state in the store applies to this recovery, so this plan has no keys and may include deleted tables."
                 : "Deployment "
                     + plan.deployment()
                     + ", last saved "

@@ -34,7 +34,10 @@ public final class MasterKeyConfirm extends ShellCommand {
       return output.render(keys.listUnconfirmed(), MasterKeyConfirm::format);
     }
     keys.confirm(codes);
-    return output.render(codes, signed -> "Signed " + Formats.count(signed.size(), "record") + ".");
+    return output.render(
+        codes,
+        signed ->
+            "Signed " + Formats.count(signed.size(), "record") + ". Work resumes within 20 s.");
   }
 
   private static String format(List<Unconfirmed> records) {

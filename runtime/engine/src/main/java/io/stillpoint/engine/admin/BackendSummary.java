@@ -9,7 +9,7 @@ import java.util.Objects;
  * @param backend the backend name, such as {@code sqlite}
  * @param bundle the symbolic name and version of the providing bundle
  * @param status {@code CONNECTING}, {@code SERVING} or {@code FAILED} as reported by the backend,
- *     or {@code REFUSED} if the engine rejected the instance
+ *     or {@code REFUSED} if the engine rejected the instance. It is CONNECTING until admitted
  * @param reason the instance's current problem, or empty
  * @param home whether this instance holds the metadata store
  * @param durable whether acknowledged writes survive a restart

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin.impl;
 
+import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Gauge;
@@ -105,13 +106,22 @@ public final class BackendAdmin implements Backends {
         gauges);
   }
 
+  private static String status(InstanceState state) {
+    if (state.isRefused()) {
+      return "REFUSED";
+    }
+    InstanceStatus declared = state.properties().status();
+    boolean verifying = declared == InstanceStatus.SERVING && !state.admitted();
+    return (verifying ? InstanceStatus.CONNECTING : declared).name();
+  }
+
   private BackendSummary summary(InstanceState state) {
     InstanceProperties properties = state.properties();
     return new BackendSummary(
         properties.name(),
         properties.backend(),
         properties.bundleId() < 0 ? "" : bundleNames.apply(properties.bundleId()),
-        state.isRefused() ? "REFUSED" : properties.status().name(),
+        status(state),
         state.isServing() ? properties.reason() : state.problem(),
         properties.name().equals(settings.current().home()),
         properties.durable(),
