@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,6 +59,30 @@ class LatestDataTest extends DeploymentsFixture {
     server.engine.clock.advanceUntil(
         "the archive is verified", () -> server.service.jobs().active(job -> true).isEmpty());
     server.expect(verification.id(), "COMPLETED");
+  }
+
+  @Test
+  @Tag("DDB-6")
+  void refusesLatestTimeOfLiveTableWhoseArchiveHasStopped() {
+    BackupServer server = start("server");
+    server.createTable("Music", 2, 1);
+    enableRecovery(server, "Music");
+    archive(server, "Music");
+    server.service.continuous().close();
+    put(server, 2, 5);
+    server.engine.clock.advance(Duration.ofMinutes(2));
+
+    String refusal =
+        assertThrows(
+                AdminException.class,
+                () -> server.recovery.restoreToTime(ACCOUNT, "Music", null, null, "Latest", null))
+            .getMessage();
+
+    Instant end = server.recovery.archives().get(0).latest();
+    assertContains(end.toString(), refusal);
+    server.expect(
+        server.recovery.restoreToTime(ACCOUNT, "Music", end, null, "Then", null), "COMPLETED");
+    assertItems(2, server, "Then");
   }
 
   @Test
@@ -119,6 +144,13 @@ class LatestDataTest extends DeploymentsFixture {
     server.expect(
         server.recovery.restoreToTime(ACCOUNT, "Music", null, stray, "Stray", null), "COMPLETED");
     assertItems(2, server, "Stray");
+    Instant onBoth = server.recovery.archives().get(0).latest();
+    assertContains(
+        "several histories",
+        assertThrows(
+                AdminException.class,
+                () -> server.recovery.restoreToTime(ACCOUNT, "Music", onBoth, null, "Then", null))
+            .getMessage());
     saveAndLose(server);
 
     BackupServer next = start("next");
@@ -128,16 +160,17 @@ class LatestDataTest extends DeploymentsFixture {
 
   /** Only the timelines show that the store's last backup is not the right one. */
   @Test
-  void ignoresBackupOfAbandonedTimeline() throws IOException {
+  void asksIfLastBackupIsOfAbandonedTimeline() throws IOException {
     Path right = folder.resolve("right.db");
     Path dump = folder.resolve("dump.db");
+    Set<String> ofRightDatabase = new HashSet<>();
     withFarInstance(right, server -> server.createTable("FarMusic", 1, 1));
     Files.copy(right, dump);
     withFarInstance(
         right,
         server -> {
           server.put("FarMusic", 1, "only in the right database");
-          backUp(server, "FarMusic");
+          ofRightDatabase.add(backUp(server, "FarMusic"));
         });
     withFarInstance(dump, server -> backUp(server, "FarMusic"));
     try (TestBackend far = TestBackend.inFile(right)) {
@@ -152,10 +185,13 @@ class LatestDataTest extends DeploymentsFixture {
     }
 
     BackupServer next = start("next");
-    Request request = new Request(null, "local", null, false);
+    TableStep blocked = next.recovery.plan(new Request(null, "local", null, false)).tables().get(0);
+    assertEquals(Action.BLOCKED, blocked.action(), "[BKP-8/timeline]");
+    assertContains(ofRightDatabase.iterator().next(), blocked.note());
+    Request request = new Request(null, "local", null, false, ofRightDatabase);
     assertContains("rolled back", next.recovery.plan(request).tables().get(0).note());
     recover(next, request);
-    assertEquals(2 + 1, next.contents("FarMusic").size(), "[BKP-8/timeline]");
+    assertEquals(2 + 1, next.contents("FarMusic").size());
   }
 
   @Test

@@ -51,9 +51,12 @@ final class BackupMutants {
             .edit("backup/continuous/Predecessors.java", "return overtaken ?", "return false ?"),
         Mutant.ofEngine(
                 "recovers from an abandoned timeline",
-                TESTS + "LatestDataTest#ignoresBackupOfAbandonedTimeline",
+                TESTS + "LatestDataTest#asksIfLastBackupIsOfAbandonedTimeline",
                 "BKP-8/timeline")
-            .edit("backup/continuous/Resolver.java", "!isAbandoned(source)", "true"),
+            .edit(
+                "backup/continuous/Resolver.java",
+                "if (isAbandoned(latest)) {",
+                "if (sources.isEmpty()) {"),
         Mutant.ofEngine(
                 "reads a plain file in an encrypted store",
                 TESTS + "config.EncryptedStoreTest#explainsWrongSettingsAndChangesKeys",

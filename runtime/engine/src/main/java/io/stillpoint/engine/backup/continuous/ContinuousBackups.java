@@ -39,6 +39,12 @@ public final class ContinuousBackups implements AutoCloseable {
   private static final Duration FIRST_CLEANUP = Duration.ofMinutes(5);
   private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
 
+  /** How far an archive may trail its table and still give the latest time. */
+  private static final Duration MAX_LAG = Duration.ofMinutes(1);
+
+  /** The same while its archiver fails, which it may do briefly. */
+  private static final Duration MAX_FAILING_LAG = Duration.ofSeconds(10);
+
   private final BackupStores stores;
   private final TablePoller<Archiver> poller;
   private final StoreOwner owner;
@@ -136,6 +142,32 @@ public final class ContinuousBackups implements AutoCloseable {
    */
   public Optional<RecoveryWindow> latest(TableDefinition existing) {
     return archives(existing).ofTable(existing.id(), null);
+  }
+
+  /**
+   * Checks that the end of an archive can stand for the present state of a table that is in use.
+   * The clock only decides whether to ask. Does not block.
+   *
+   * @throws BackupException if the archive has stopped, or has not continued since a rollback
+   */
+  public void requireCurrent(TableArchives archives, RecoveryWindow window) {
+    Duration lag = Duration.between(window.latest(), clock.instant());
+    boolean failing =
+        status().stream()
+            .anyMatch(
+                each -> each.table().id().equals(window.table().id()) && !each.problem().isEmpty());
+    String problem;
+    if (archives.timelineOf(window).filter(timelines.superseded(List.of())::contains).isPresent()) {
+      problem =
+          "has not continued since its database was rolled back, so its end differs from the table";
+    } else if (lag.compareTo(failing ? MAX_FAILING_LAG : MAX_LAG) > 0) {
+      problem = "is behind, and lacks any later writes";
+    } else {
+      return;
+    }
+    throw new BackupException(
+        "The archive of '%s' %s. See health:check. To restore it anyway, give its last time: %s."
+            .formatted(window.table().name(), problem, window.latest()));
   }
 
   /**

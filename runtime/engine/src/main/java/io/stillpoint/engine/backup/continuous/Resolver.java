@@ -4,7 +4,6 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backup.files.Position;
 import io.stillpoint.engine.backup.store.BackupException;
 import io.stillpoint.format.table.ChangeLogSettings;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -37,22 +36,18 @@ public final class Resolver {
   /**
    * Returns the latest of one table's sources, or empty if there is none.
    *
-   * @throws BackupException if all are on abandoned timelines, or if archives without positions
+   * @throws BackupException if it is on an abandoned timeline, or if archives without positions
    *     compete
    */
   public <S extends RestoreSource> Optional<S> latest(List<S> sources) {
     if (sources.isEmpty()) {
       return Optional.empty();
     }
-    S latest =
-        sources.stream()
-            .filter(source -> !isAbandoned(source))
-            .max(RestoreSource.ORDER)
-            .orElseThrow(
-                () ->
-                    undecided(
-                        "The store has only data from timelines that the table's database has abandoned.",
-                        sources));
+    S latest = Collections.max(sources, RestoreSource.ORDER);
+    if (isAbandoned(latest)) {
+      // It may still be the right data: a swap may have taken the table away before that happened.
+      throw undecided("The last data is from a timeline that its database has abandoned.", sources);
+    }
     if (latest.position() == null && hasForked(sources)) {
       throw undecided("The table has several histories, and none is known to be current.", sources);
     }
@@ -70,10 +65,11 @@ public final class Resolver {
   }
 
   private boolean isAbandoned(RestoreSource source) {
-    return Optional.ofNullable(source.position())
-        .map(Position::timeline)
-        .filter(abandonedTimelines::contains)
-        .isPresent();
+    return timeline(source).filter(abandonedTimelines::contains).isPresent();
+  }
+
+  static Optional<String> timeline(RestoreSource source) {
+    return Optional.ofNullable(source.position()).map(Position::timeline);
   }
 
   /**
@@ -118,14 +114,22 @@ public final class Resolver {
         "Several tables have had this name, and none is known to be the last.", sources);
   }
 
-  /** Lists every archive, and the last backup of each table. */
+  /** Returns the failure for archives of one table that all have a requested time. */
+  static BackupException competingHistories(List<Archive> archives) {
+    return undecided("The table has several histories that cover this time.", archives);
+  }
+
+  /** Lists every archive, and the last backup of each table on each timeline. */
   private static BackupException undecided(String reason, List<? extends RestoreSource> sources) {
-    List<RestoreSource> backups = new ArrayList<>(sources);
-    backups.removeIf(source -> source instanceof Archive);
+    Stream<RestoreSource> backups =
+        sources.stream()
+            .filter(source -> source instanceof RestoreSource.Backup)
+            .collect(Collectors.groupingBy(Resolver::timeline, Collectors.<RestoreSource>toList()))
+            .values()
+            .stream()
+            .flatMap(onTimeline -> lastOfEachTable(onTimeline).stream());
     return new BackupException(
-        Stream.concat(
-                lastOfEachTable(backups).stream(),
-                sources.stream().filter(source -> source instanceof Archive))
+        Stream.concat(backups, sources.stream().filter(source -> source instanceof Archive))
             .filter(RestoreSource::hasData)
             .sorted(RestoreSource.ORDER)
             .map(Resolver::describe)

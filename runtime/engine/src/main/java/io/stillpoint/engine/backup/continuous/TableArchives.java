@@ -75,6 +75,14 @@ public final class TableArchives {
         .flatMap(archive -> archive.window(now));
   }
 
+  /** Returns the timeline on which the archive of a window last grew, if it had one. */
+  Optional<String> timelineOf(RecoveryWindow window) {
+    return listing.sources().stream()
+        .filter(archive -> archive.folder().equals(window.folder()))
+        .findAny()
+        .flatMap(Resolver::timeline);
+  }
+
   private List<Archive> covering(@Nullable Instant time) {
     return listing.sources().stream()
         .filter(
@@ -85,11 +93,13 @@ public final class TableArchives {
   }
 
   private Optional<RecoveryWindow> select(List<Archive> candidates, @Nullable Instant time) {
+    if (time != null && candidates.size() > 1) {
+      // An archive that was continued also spans the times at which another history was served.
+      throw Resolver.competingHistories(candidates);
+    }
     // A time that only an abandoned timeline has can mean nothing else.
     Optional<Archive> selected =
-        time != null && candidates.size() == 1
-            ? Optional.of(candidates.get(0))
-            : resolver.latest(candidates);
+        time == null ? resolver.latest(candidates) : candidates.stream().findAny();
     if (!listing.damaged().isEmpty()
         && selected.map(Archive::folder).filter(growing::contains).isEmpty()) {
       throw listing.damaged().get(0).problem();

@@ -197,15 +197,27 @@ final class ContinuousBackupOperations {
       RestoreTableToPointInTime request,
       @Nullable String archive,
       Deadline deadline) {
-    TableArchives archives = archivesOf(account, request.source(), deadline);
-    String name = request.source().name();
+    TableRef source = request.source();
+    if (!source.belongsTo(account)) {
+      throw notFound(source);
+    }
+    String name = source.name();
     Instant time = request.time();
-    Optional<RecoveryWindow> window =
+    TableArchives all = callStore(() -> service.continuous().archives(account, name));
+    Optional<TableDefinition> existing = findUnlessArchived(account, source, all, deadline);
+    TableArchives archives = existing.map(all::withoutDisabled).orElse(all);
+    Optional<RecoveryWindow> selected =
         archive != null
             ? archives.ofArchive(archive, time)
             : select(archives, service.findRegistered(account, name, deadline).orElse(null), time);
-    return window.orElseThrow(
-        () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
+    RecoveryWindow window =
+        selected.orElseThrow(
+            () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
+    boolean inUse = existing.filter(table -> table.status() != TableStatus.DELETING).isPresent();
+    if (inUse && archive == null && time == null) {
+      service.continuous().requireCurrent(archives, window);
+    }
+    return window;
   }
 
   /** While a table has the name, only an explicit time can refer to an earlier one. */
@@ -218,18 +230,16 @@ final class ContinuousBackupOperations {
     return own.isPresent() || time == null ? own : archives.ofLastTable(time);
   }
 
-  private TableArchives archivesOf(String account, TableRef ref, Deadline deadline) {
-    if (!ref.belongsTo(account)) {
-      throw notFound(ref);
-    }
-    TableArchives archives = callStore(() -> service.continuous().archives(account, ref.name()));
+  /** Returns empty for a table that is gone or unavailable, provided that it has archives. */
+  private Optional<TableDefinition> findUnlessArchived(
+      String account, TableRef ref, TableArchives archives, Deadline deadline) {
     try {
-      return archives.withoutDisabled(find(account, ref, deadline));
+      return Optional.of(find(account, ref, deadline));
     } catch (ServiceException | StorageException e) {
       if (archives.isEmpty()) {
         throw e;
       }
-      return archives;
+      return Optional.empty();
     }
   }
 
