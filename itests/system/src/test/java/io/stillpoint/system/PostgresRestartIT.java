@@ -32,6 +32,9 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 /** Tests PostgreSQL tables across server restarts, bundle restarts and terminated sessions. */
 @Tag("DDB-12")
 class PostgresRestartIT {
+  /** One for items and one for auxiliary spaces. */
+  private static final int RELATIONS_PER_TABLE = 2;
+
   private final String database = TestServer.createDatabase();
   private final Map<String, AttributeValue> item = with(key("a"), "n", n(1));
 
@@ -58,7 +61,8 @@ class PostgresRestartIT {
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
       TestTable table = TestTable.withHashKey(client, "Kept");
       table.put(item);
-      assertEquals(2, countRelations(), "one relation for items and one for auxiliary spaces");
+      assertEquals(
+          2 * RELATIONS_PER_TABLE, countRelations(), "the table and the instance's stamps");
     }
     try (FelixServer server = PostgresServers.start(data, database);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
@@ -71,7 +75,7 @@ class PostgresRestartIT {
               DescribeTableRequest.builder().tableName("Kept").build(), Waits.fastPolling());
       assertThrows(
           ResourceNotFoundException.class, () -> client.describeTable(d -> d.tableName("Kept")));
-      assertEquals(0, countRelations(), "relations left after DeleteTable");
+      assertEquals(RELATIONS_PER_TABLE, countRelations(), "only the stamps are left");
     }
   }
 

@@ -218,7 +218,7 @@ final class TimelineCheck {
   }
 
   private History stampIfWritable(Reading reading, History found) {
-    History next = found.next();
+    History next = found.next(registry.servers().id());
     try {
       reading.entry().replace(next, now(), deadline);
       return next;
@@ -350,9 +350,13 @@ final class TimelineCheck {
   }
 
   private boolean holdsData() {
-    return isHome()
-        || !registry.tablesOn(target.name(), deadline).isEmpty()
-        || new SwapRecords(registry)
+    return isHome() || !registry.tablesOn(target.name(), deadline).isEmpty() || isInSwap();
+  }
+
+  /** The old copy of a swap on one server's private instance says nothing about the others'. */
+  private boolean isInSwap() {
+    return target.shared()
+        && new SwapRecords(registry)
             .listOpen().stream()
                 .flatMap(swap -> swap.members().stream())
                 .anyMatch(

@@ -108,7 +108,8 @@ final class MigrationWorker implements AutoCloseable {
     if (checkpoint.state() instanceof Finishing finishing
         && context.now().isAfter(finishing.request().expires())) {
       refuseToFinish(
-          "The source could not be read to its end in time. " + checkpoint.messages().problem());
+          "The source could not be read to its end in time. Its stream must work, so its database must not be read-only. "
+              + checkpoint.messages().problem());
     }
     if (checkpoint.state() instanceof Stopped) {
       close();
@@ -208,6 +209,7 @@ final class MigrationWorker implements AutoCloseable {
     if (!acquireSlot()) {
       return;
     }
+    progress.scan().startUnlessBegun(context.now());
     boolean complete = comparison(progress).step(until);
     checkpoint.renewFinishRequest(context.now());
     if (complete) {

@@ -45,6 +45,13 @@ final class ScanProgress {
     return ++futileRestarts;
   }
 
+  /** Moves the start of a scan that has been waiting, so that its duration predicts the next. */
+  synchronized void startUnlessBegun(Instant now) {
+    if (items == 0 && openSegments().equals(allSegments())) {
+      started = now;
+    }
+  }
+
   synchronized Instant started() {
     return started;
   }

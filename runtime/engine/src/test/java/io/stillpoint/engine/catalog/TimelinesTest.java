@@ -295,6 +295,19 @@ class TimelinesTest {
   }
 
   @Test
+  void detectsRollbackOfHomeThatAnotherServerHasStampedPastItsEnd() throws IOException {
+    TestBackend backup = outdatedCopy(home, HOME);
+    first.registry.identities().refresh(deadline());
+    first.close();
+    long lost = first.history(HOME).stamp().number();
+    home.database = backup;
+    Server unaware = start("second", extra).awaitServing();
+    await("it has passed the lost stamp", () -> unaware.history(HOME).stamp().number() > lost);
+
+    assertTrue(start("first", extra).awaitServing().warns(HOME));
+  }
+
+  @Test
   void remembersInstanceThatTheRestoredMetadataStoreHasNeverKnown() throws IOException {
     Address copy = new Address("copy", outdatedCopy(extra, EXTRA));
     first.registry.identities().refresh(deadline());

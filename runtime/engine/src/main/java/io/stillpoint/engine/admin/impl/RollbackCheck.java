@@ -50,7 +50,7 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
         .unacknowledgedRollback(instance)
         .map(
             timeline ->
-                ("The database of '%1$s' was found rolled back at %2$s, by a restore or a failover."
+                ("The database of '%1$s' was found rolled back or empty at %2$s."
                         + " Acknowledged writes may be lost. Check the data, then run backend:accept"
                         + " %1$s.")
                     .formatted(instance, Timelines.format(timeline.started())));

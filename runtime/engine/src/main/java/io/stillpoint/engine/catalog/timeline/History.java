@@ -5,9 +5,13 @@ import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param identity random; stays the same for as long as the metadata store knows the instance
  * @param timelines the last {@value #MAX_TIMELINES}, abandoned ones included. The last is the
  *     current one, and supersedes the others
+ * @param marks by server ID, the number of the last stamp that each of the {@value #MAX_MARKS}
+ *     latest servers has written. They reveal a rollback even after others have stamped past its
+ *     end
  */
-public record History(String identity, List<Timeline> timelines, Stamp stamp) {
+public record History(
+    String identity, List<Timeline> timelines, Stamp stamp, Map<String, Long> marks) {
   private static final int MAX_TIMELINES = 100;
+  private static final int MAX_MARKS = 32;
 
   /**
    * A point in a history.
@@ -38,12 +47,13 @@ public record History(String identity, List<Timeline> timelines, Stamp stamp) {
 
   public History {
     timelines = List.copyOf(timelines);
+    marks = Map.copyOf(marks);
   }
 
   /** Starts the history of a new instance. */
   public static History first(Instant now) {
     Timeline first = new Timeline(randomId(), null, 0, Cause.FIRST_USE, now);
-    return new History(randomId(), List.of(first), Stamp.after(0));
+    return new History(randomId(), List.of(first), Stamp.after(0), Map.of());
   }
 
   public Timeline current() {
@@ -55,17 +65,32 @@ public record History(String identity, List<Timeline> timelines, Stamp stamp) {
     return find(timeline).isPresent();
   }
 
-  /** Returns this history with the next stamp. */
-  public History next() {
-    return new History(identity, timelines, Stamp.after(stamp.number()));
+  /** Returns this history with the next stamp, as a server writes it. */
+  public History next(String server) {
+    Stamp next = Stamp.after(stamp.number());
+    Map<String, Long> latest = new HashMap<>(marks);
+    latest.put(server, next.number());
+    if (latest.size() > MAX_MARKS) {
+      latest.values().remove(Collections.min(latest.values()));
+    }
+    return new History(identity, timelines, next, latest);
   }
 
   /**
    * Returns whether a database with this history has received a stamp, or has since replaced it.
    */
   public boolean continues(History earlier) {
-    return stamp.equals(earlier.stamp)
-        || (stamp.number() > earlier.stamp.number() && knows(earlier.current().id()));
+    if (stamp.number() <= earlier.stamp.number()) {
+      return stamp.equals(earlier.stamp);
+    }
+    return current().equals(earlier.current())
+        ? earlier.marks.entrySet().stream().allMatch(this::hasMark)
+        : knows(earlier.current().id());
+  }
+
+  private boolean hasMark(Map.Entry<String, Long> mark) {
+    Long own = marks.get(mark.getKey());
+    return own == null ? marks.size() == MAX_MARKS : own >= mark.getValue();
   }
 
   /**
@@ -118,7 +143,8 @@ public record History(String identity, List<Timeline> timelines, Stamp stamp) {
     return new History(
         identity,
         all.subList(Math.max(0, all.size() - MAX_TIMELINES), all.size()),
-        Stamp.after(last));
+        Stamp.after(last),
+        Map.of());
   }
 
   private Optional<Timeline> find(@Nullable String id) {
@@ -132,16 +158,19 @@ public record History(String identity, List<Timeline> timelines, Stamp stamp) {
   JsonWriter write(JsonWriter out) {
     out.object().member("identity", identity).name("timelines").array();
     timelines.forEach(timeline -> timeline.write(out));
-    return out.endArray()
-        .member("stamp", stamp.number())
-        .member("nonce", stamp.nonce())
-        .endObject();
+    out.endArray().member("stamp", stamp.number()).member("nonce", stamp.nonce());
+    out.name("marks").object();
+    marks.forEach((server, number) -> out.member(server, number.longValue()));
+    return out.endObject().endObject();
   }
 
   static History read(JsonFields in) {
+    JsonFields marks = in.child("marks");
     return new History(
         in.text("identity"),
         in.children("timelines").stream().map(Timeline::read).toList(),
-        new Stamp(in.number("stamp"), in.text("nonce")));
+        new Stamp(in.number("stamp"), in.text("nonce")),
+        marks.object().members().keySet().stream()
+            .collect(Collectors.toMap(id -> id, marks::number)));
   }
 }
