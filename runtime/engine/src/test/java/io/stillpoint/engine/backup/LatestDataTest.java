@@ -63,6 +63,38 @@ class LatestDataTest extends DeploymentsFixture {
 
   @Test
   @Tag("DDB-6")
+  void refusesTimeAtWhichClockWasAheadButNotAnEarlierOutage() {
+    BackupServer server = start("server");
+    server.createTable("Music", 2, 1);
+    enableRecovery(server, "Music");
+    Instant inOutage = archive(server, "Music").plusSeconds(1);
+    server.engine.clock.setWallClockError(HOUR.multipliedBy(2));
+    archive(server, "Music");
+
+    // From here on, two hours ahead counts as the true time.
+    server.engine.clock.setWallClockError(HOUR.multipliedBy(3));
+    put(server, 2, 5);
+    archive(server, "Music");
+    server.engine.clock.advance(Duration.ofSeconds(2));
+    Instant inExcursion = server.service.now().minus(HOUR);
+    server.engine.clock.advance(Duration.ofSeconds(3));
+    server.engine.clock.setWallClockError(HOUR.multipliedBy(2));
+    runArchiver(server);
+
+    assertContains(
+        "A clock was wrong",
+        assertThrows(
+                AdminException.class,
+                () ->
+                    server.recovery.restoreToTime(ACCOUNT, "Music", inExcursion, null, "Gap", null))
+            .getMessage());
+    server.expect(
+        server.recovery.restoreToTime(ACCOUNT, "Music", inOutage, null, "Then", null), "COMPLETED");
+    assertItems(2, server, "Then");
+  }
+
+  @Test
+  @Tag("DDB-6")
   void refusesLatestTimeOfLiveTableWhoseArchiveHasStopped() {
     BackupServer server = start("server");
     server.createTable("Music", 2, 1);

@@ -40,7 +40,7 @@ record Archive(
     Instant latest,
     List<Cycle> cycles,
     @Nullable Position position,
-    List<ClockFault> clockFaults)
+    ClockFaults clockFaults)
     implements RestoreSource {
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
@@ -57,7 +57,7 @@ record Archive(
         now,
         List.of(Cycle.start(now)),
         position,
-        List.of());
+        ClockFaults.NONE);
   }
 
   Archive at(Position newPosition) {
@@ -163,9 +163,7 @@ record Archive(
     if (position != null) {
       position.write(body);
     }
-    body.name("clockFaults").array();
-    clockFaults.forEach(fault -> fault.write(body));
-    body.endArray();
+    clockFaults.write(body);
     body.member("table", TableDocument.encode(table).utf8())
         .member("latest", latest.toString())
         .name("generations")
@@ -183,8 +181,6 @@ record Archive(
         in.time("latest"),
         in.children("generations").stream().map(Cycle::read).toList(),
         Position.read(in),
-        in.object().get("clockFaults") == null
-            ? List.of()
-            : in.children("clockFaults").stream().map(ClockFault::read).toList());
+        ClockFaults.read(in));
   }
 }

@@ -106,12 +106,14 @@ final class ArchivePass {
     return new ArchiverState(next, location, server, ready.equals(Instant.MAX) ? cursor : null);
   }
 
-  private List<ClockFault> clockFaults(Cycle oldest) {
-    List<ClockFault> retained =
-        previous.archive().clockFaults().stream()
-            .filter(fault -> fault.to().isAfter(oldest.ready()))
-            .toList();
-    return ClockFault.observe(retained, toMillis(latest), logs.sequencer().clock().instant());
+  private ClockFaults clockFaults(Cycle oldest) {
+    Archive archive = previous.archive();
+    return archive
+        .clockFaults()
+        .since(oldest.ready())
+        .afterPass(
+            new ClockFaults.Period(archive.latest(), toMillis(latest)),
+            logs.sequencer().clock().instant());
   }
 
   long nextChunk() {

@@ -111,14 +111,13 @@ public final class TableArchives {
   }
 
   private static void requireTrustworthy(Archive archive, Instant time) {
-    for (ClockFault fault : archive.clockFaults()) {
-      if (fault.contains(time)) {
-        throw new BackupException(
-            ("A clock was wrong, so a restore to %s may lack writes that were made before. Choose"
-                    + " the latest time, or one outside %s to %s. To restore anyway, run"
-                    + " backup:restore --use %s.")
-                .formatted(time, fault.from(), fault.to(), archive.id()));
-      }
+    ClockFaults.Period fault = archive.clockFaults().at(time).orElse(null);
+    if (fault != null) {
+      throw new BackupException(
+          ("A clock was wrong, so a restore to %s may lack writes that were made before. Choose"
+                  + " the latest time, or one outside %s to %s. To restore anyway, run"
+                  + " backup:restore --use %s.")
+              .formatted(time, fault.from(), fault.to(), archive.id()));
     }
   }
 }
