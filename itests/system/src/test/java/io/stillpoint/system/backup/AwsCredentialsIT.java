@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.stillpoint.system.kill.ServerProcess;
+import io.stillpoint.system.kill.Workloads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,6 +97,10 @@ class AwsCredentialsIT {
             "http://127.0.0.1:1");
     try (ServerProcess server =
         ServerProcess.start(data, List.of("env", "-u", "AWS_ACCESS_KEY_ID"), environment)) {
+      // Loading the SDK on a busy machine can outlast a command's wait for the first listing.
+      Workloads.await(
+          "the store has been tried",
+          () -> !server.shell("backup:list").contains("still reading the backup store"));
       String failure = server.shell("backup:list");
       assertTrue(failure.startsWith("1\n") && failure.contains(token.toString()), failure);
       Files.writeString(token, "pod");
