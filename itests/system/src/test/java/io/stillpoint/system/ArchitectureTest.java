@@ -49,6 +49,7 @@ class ArchitectureTest {
           "item",
           "catalog",
           "backend",
+          "codec",
           "request",
           "time");
 
