@@ -1,14 +1,19 @@
 package io.stillpoint.console;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.ShellCommand;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,11 +62,36 @@ class CommandsTest {
   }
 
   @Test
+  void everyCommandIsAPrototypeServiceThatOutlivesTheEngine() throws IOException {
+    Set<String> names = new HashSet<>();
+    for (Class<? extends ShellCommand> type : TestShell.COMMANDS) {
+      assertTrue(names.add(TestShell.nameOf(type)), type + " repeats a name");
+      String descriptor;
+      try (InputStream in = type.getResourceAsStream("/OSGI-INF/" + type.getName() + ".xml")) {
+        assertNotNull(in, type + " is not a component");
+        descriptor = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      }
+      assertTrue(descriptor.contains("<service scope=\"prototype\">"), descriptor);
+      assertTrue(descriptor.contains("value=\"" + TestShell.nameOf(type) + "\""), descriptor);
+      assertTrue(descriptor.contains(ShellCommand.class.getName()), descriptor);
+      descriptor
+          .lines()
+          .filter(line -> line.contains("<reference ") && !line.contains("io.stillpoint.console."))
+          .forEach(
+              line ->
+                  assertTrue(
+                      line.contains("cardinality=\"0..1\"") && line.contains("policy=\"dynamic\""),
+                      type + " would disappear with a service: " + line));
+    }
+  }
+
+  @Test
   void everyCommandHasValidExamples() {
-    for (Class<? extends ShellCommand> type : GogoCommands.COMMANDS) {
-      String name = new CommandLine(type).getCommandName();
+    for (Class<? extends ShellCommand> type : TestShell.COMMANDS) {
+      String name = TestShell.nameOf(type);
       shell.assertPrints("help " + name, "Examples:\n " + name);
-      for (String example : new CommandLine(type).getCommandSpec().usageMessage().footer()) {
+      CommandLine parser = new CommandLine(type).setCommandName(name);
+      for (String example : parser.getCommandSpec().usageMessage().footer()) {
         String[] words = example.strip().split(" ", -1);
         new CommandLine(type).parseArgs(Arrays.copyOfRange(words, 1, words.length));
       }

@@ -23,7 +23,7 @@ class CompletionTest {
   @Test
   void completesCommandNames() {
     assertEquals(
-        GogoCommands.COMMANDS.size() - 1, shell.complete("").size(), "all but server:complete");
+        TestShell.COMMANDS.size() - 1, shell.complete("").size(), "all but server:complete");
     assertEquals(List.of("snapshot:close"), shell.complete("  snapshot:c"));
     assertEquals(List.of("help"), shell.complete("snapshot:close 3; hel"));
     assertEquals(List.of(), shell.complete("no"));

@@ -4,28 +4,120 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.plugins.BackendBundles;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.ComponentServiceObjects;
 
 /** Runs the real commands against stub services, without an OSGi framework. */
 final class TestShell {
-  private final Shell shell;
+  /** The classes of all commands. */
+  static final List<Class<? extends ShellCommand>> COMMANDS = findCommands();
+
+  private final Shell shell = new Shell();
+  private final List<Object> services;
 
   TestShell(Object... services) {
-    shell =
-        new Shell(
-            GogoCommands.COMMANDS,
-            null,
-            type -> Stream.of(services).filter(type::isInstance).findFirst().orElse(null));
+    this.services = List.of(services);
+    for (Class<? extends ShellCommand> type : COMMANDS) {
+      shell.addCommand(new Prototype(type), Map.of(CommandName.PROPERTY, nameOf(type)));
+    }
+  }
+
+  static String nameOf(Class<? extends ShellCommand> command) {
+    return command.getAnnotation(CommandName.class).value();
+  }
+
+  private static List<Class<? extends ShellCommand>> findCommands() {
+    List<Class<? extends ShellCommand>> commands = new ArrayList<>();
+    Path sources = Path.of("src/main/java");
+    try (Stream<Path> files = Files.walk(sources)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file).contains("\n@CommandName(")) {
+          String name = sources.relativize(file).toString().replace(File.separatorChar, '.');
+          commands.add(
+              Class.forName(name.replaceFirst("\\.java$", "")).asSubclass(ShellCommand.class));
+        }
+      }
+    } catch (IOException | ClassNotFoundException e) {
+      throw new IllegalStateException(e);
+    }
+    return commands;
+  }
+
+  /** Creates a component and sets its references, as Declarative Services would. */
+  private <T> T create(Class<T> component) {
+    try {
+      T instance = component.getConstructor().newInstance();
+      for (Class<?> type = component; type != null; type = type.getSuperclass()) {
+        for (Field field : type.getDeclaredFields()) {
+          Object reference = referenceFor(field);
+          if (reference != null) {
+            field.setAccessible(true);
+            field.set(instance, reference);
+          }
+        }
+      }
+      return instance;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the value of a reference, or null if the field is something else. */
+  private Object referenceFor(Field field) {
+    if (field.getType() == Optional.class && Modifier.isVolatile(field.getModifiers())) {
+      Class<?> service =
+          (Class<?>) ((ParameterizedType) field.getGenericType()).getActualTypeArguments()[0];
+      return services.stream().filter(service::isInstance).findFirst();
+    }
+    if (field.getType() == Instances.class) {
+      return create(Instances.class);
+    }
+    return field.getType() == Shell.class ? shell : null;
+  }
+
+  /** Creates an instance of a command for each request. */
+  private final class Prototype implements ComponentServiceObjects<ShellCommand> {
+    private final Class<? extends ShellCommand> type;
+
+    Prototype(Class<? extends ShellCommand> type) {
+      this.type = type;
+    }
+
+    @Override
+    public ShellCommand getService() {
+      return create(type);
+    }
+
+    @Override
+    public void ungetService(ShellCommand command) {}
+
+    @Override
+    public ServiceReference<ShellCommand> getServiceReference() {
+      throw new UnsupportedOperationException();
+    }
   }
 
   /**

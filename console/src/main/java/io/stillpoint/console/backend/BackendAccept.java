@@ -1,15 +1,22 @@
 package io.stillpoint.console.backend;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Recovery;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Acknowledges a rollback, or chooses a database that the server has refused. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:accept")
 @Command(
-    name = "backend:accept",
     header = "Accepts an instance's database after a restore or a failover.",
     description =
         "Ends the warning about a database that was rolled back. With --discard-writes, also serves"
@@ -17,6 +24,8 @@ import picocli.CommandLine.Parameters;
             + " This command deletes nothing, and every timeline keeps its archives.",
     footer = {"  backend:accept main", "  backend:accept main --discard-writes"})
 public final class BackendAccept extends ShellCommand {
+  @Reference volatile Optional<Recovery> recoveryService;
+
   @Parameters(paramLabel = "INSTANCE", description = "The instance whose database is right.")
   String instance;
 
@@ -26,8 +35,8 @@ public final class BackendAccept extends ShellCommand {
   boolean discardWrites;
 
   @Override
-  protected String execute(Shell shell) {
-    return switch (shell.service(Recovery.class).accept(instance, discardWrites)) {
+  protected String execute() {
+    return switch (require(recoveryService).accept(instance, discardWrites)) {
       case CHOSEN ->
           "'%s' now serves this database, on a new timeline. Check its tables with backend:recover --dry-run."
               .formatted(instance);

@@ -1,21 +1,30 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Snapshots;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.LongConsumer;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Takes an online copy of an embedded database. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:copy")
 @Command(
-    name = "backend:copy",
     header = "Copies an embedded database to a file while it serves.",
     footer = "  backend:copy local /srv/copies/local.db")
 public final class BackendCopy extends ShellCommand {
+  @Reference volatile Optional<Snapshots> snapshotService;
+
   @Parameters(index = "0", paramLabel = "INSTANCE", description = "The instance to copy.")
   String instance;
 
@@ -26,8 +35,8 @@ public final class BackendCopy extends ShellCommand {
   Path file;
 
   @Override
-  protected String execute(Shell shell) {
-    Snapshots snapshots = shell.service(Snapshots.class);
+  protected String execute() {
+    Snapshots snapshots = require(snapshotService);
     ProgressReporter reporter =
         new ProgressReporter(System.err, "The copy continues if the shell closes.");
     LongConsumer progress = bytes -> reporter.update(() -> Formats.bytes(bytes) + " copied");

@@ -1,8 +1,11 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
@@ -14,16 +17,23 @@ import io.stillpoint.plugins.BackendBundles;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Diagnoses an instance, including one that is configured but never registered with the engine. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:diag")
 @Command(
-    name = "backend:diag",
     header = "Explains why an instance is not serving and what to do.",
     footer = "  backend:diag local")
 public final class BackendDiag extends ReadOnlyCommand {
+  @Reference volatile Optional<Backends> backendService;
+  @Reference volatile Optional<BackendBundles> bundleService;
+
   @Parameters(paramLabel = "INSTANCE", description = "The instance to diagnose.")
   String instance;
 
@@ -40,13 +50,12 @@ public final class BackendDiag extends ReadOnlyCommand {
       String nextStep) {}
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     List<BackendSummary> registered =
-        shell.service(Backends.class).list().stream()
+        require(backendService).list().stream()
             .filter(row -> row.instance().equals(instance))
             .toList();
-    return output.render(
-        diagnose(shell.service(BackendBundles.class), registered), BackendDiag::format);
+    return output.render(diagnose(require(bundleService), registered), BackendDiag::format);
   }
 
   /** {@code registered} has several elements if several services claim the instance name. */

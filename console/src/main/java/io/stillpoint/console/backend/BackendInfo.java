@@ -1,31 +1,41 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows an instance's properties, limits and gauges. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:info")
 @Command(
-    name = "backend:info",
     header = "Shows an instance's properties, limits and current load.",
     footer = "  backend:info local")
 public final class BackendInfo extends ReadOnlyCommand {
+  @Reference volatile Optional<Backends> backendService;
+
   @Parameters(paramLabel = "INSTANCE", description = "The instance to show.")
   String instance;
 
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    return output.render(shell.service(Backends.class).describe(instance), BackendInfo::format);
+  protected String execute() {
+    return output.render(require(backendService).describe(instance), BackendInfo::format);
   }
 
   private static String format(BackendDetails details) {

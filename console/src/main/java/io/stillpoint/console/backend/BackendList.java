@@ -1,26 +1,31 @@
 package io.stillpoint.console.backend;
 
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackendSummary;
 import java.util.List;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists all instances, followed by the reason for each one that is not serving. */
-@Command(
-    name = "backend:list",
-    header = "Lists the backend instances and their status.",
-    footer = "  backend:list --json")
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:list")
+@Command(header = "Lists the backend instances and their status.", footer = "  backend:list --json")
 public final class BackendList extends ReadOnlyCommand {
+  @Reference Instances instances;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    return output.render(Instances.list(shell), BackendList::format);
+  protected String execute() {
+    return output.render(instances.list(), BackendList::format);
   }
 
   private static String format(List<BackendSummary> instances) {

@@ -1,6 +1,8 @@
 package io.stillpoint.console.backend;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -12,18 +14,26 @@ import io.stillpoint.plugins.RejectedFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists contract violations and rejected deployments, or lifts an instance's quarantine. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:quarantine")
 @Command(
-    name = "backend:quarantine",
     header = "Lists misbehaving instances and rejected files in deploy/.",
     description =
         "An instance that violates the storage contract is MONITORED and keeps serving. After repeated violations it is QUARANTINED for a limited time.",
     footer = {"  backend:quarantine", "  backend:quarantine --lift archive"})
 public final class BackendQuarantine extends ShellCommand {
+  @Reference volatile Optional<Quarantine> quarantineService;
+  @Reference volatile Optional<Plugins> pluginService;
+
   @Option(
       names = "--lift",
       paramLabel = "INSTANCE",
@@ -41,8 +51,8 @@ public final class BackendQuarantine extends ShellCommand {
   }
 
   @Override
-  protected String execute(Shell shell) {
-    Quarantine quarantine = shell.service(Quarantine.class);
+  protected String execute() {
+    Quarantine quarantine = require(quarantineService);
     if (instance != null) {
       quarantine.lift(instance);
       return "Lifted the quarantine of '" + instance + "' and cleared its failures.";
@@ -53,7 +63,7 @@ public final class BackendQuarantine extends ShellCommand {
       String cause = "The instance " + entry.cause() + ".";
       rows.add(new Row(entry.instance(), state, entry.failures(), entry.remaining(), cause));
     }
-    for (RejectedFile file : shell.service(Plugins.class).rejectedFiles()) {
+    for (RejectedFile file : require(pluginService).rejectedFiles()) {
       rows.add(new Row("deploy/" + file.name(), "REJECTED", 1, Duration.ZERO, file.reason()));
     }
     return output.render(rows, BackendQuarantine::format);

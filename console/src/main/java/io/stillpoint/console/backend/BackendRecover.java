@@ -1,8 +1,10 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -11,15 +13,20 @@ import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.Recovery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists and resolves disagreements between the name registry and the instances. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:recover")
 @Command(
-    name = "backend:recover",
     header = "Brings tables back into service after a database restore.",
     description =
         "Without a TABLE, resolves the disagreements between the name registry and the instances"
@@ -32,6 +39,9 @@ import picocli.CommandLine.Parameters;
       "  backend:recover Music --forget --discard-writes"
     })
 public final class BackendRecover extends ShellCommand {
+  @Reference volatile Optional<Recovery> recoveryService;
+  @Reference Instances instances;
+
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "The table to recover.")
   String table;
 
@@ -56,13 +66,13 @@ public final class BackendRecover extends ShellCommand {
   record Report(List<String> actions, List<Disagreement> disagreements, List<String> unchecked) {}
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (table == null
         ? instance != null || forget || discardWrites
         : forget == (instance != null)) {
       throw usageError("Specify a TABLE with either --use or --forget, or none of them.");
     }
-    Recovery recovery = shell.service(Recovery.class);
+    Recovery recovery = require(recoveryService);
     List<String> actions = new ArrayList<>();
     if (forget) {
       recovery.forget(account.id(), table, discardWrites, dryRun);
@@ -78,7 +88,7 @@ public final class BackendRecover extends ShellCommand {
     }
     List<Disagreement> remaining = recovery.disagreements();
     List<String> unchecked =
-        Instances.list(shell).stream()
+        instances.list().stream()
             .filter(row -> !Instances.isHealthy(row))
             .map(BackendSummary::instance)
             .toList();

@@ -1,7 +1,9 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -14,18 +16,28 @@ import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
 import io.stillpoint.plugins.Plugins;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Stops a backend bundle, requiring confirmation if that loses data or stops the home instance. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:stop")
 @Command(
-    name = "backend:stop",
     header = "Stops a backend bundle and all its instances.",
     description = "Requests for their tables receive a retryable HTTP 503 until backend:start.",
     footer = "  backend:stop sqlite --yes")
 public final class BackendStop extends ShellCommand {
+  @Reference volatile Optional<BackendBundles> bundleService;
+  @Reference volatile Optional<Backends> backendService;
+  @Reference volatile Optional<Plugins> pluginService;
+  @Reference volatile Optional<Tables> tableService;
+
   @Parameters(paramLabel = "BACKEND", description = "A backend name or bundle symbolic name.")
   String name;
 
@@ -40,21 +52,20 @@ public final class BackendStop extends ShellCommand {
   record Result(String bundle, String backend, List<String> instances) {}
 
   @Override
-  protected String execute(Shell shell) {
-    BackendBundle backend = Instances.requireBundle(shell.service(BackendBundles.class), name);
+  protected String execute() {
+    BackendBundle backend = Instances.requireBundle(require(bundleService), name);
     if (!backend.isActive()) {
       throw CommandException.failed(
           "Cannot stop " + name + ": its bundle is " + backend.state() + ".");
     }
     List<BackendSummary> instances =
-        shell.service(Backends.class).list().stream()
+        require(backendService).list().stream()
             .filter(row -> row.bundle().equals(backend.title()))
             .toList();
     List<String> names = Instances.names(instances);
-    String affected =
-        "Instances: " + Formats.names(names) + ". Tables: " + tablesOn(shell, names) + ".";
+    String affected = "Instances: " + Formats.names(names) + ". Tables: " + tablesOn(names) + ".";
     requireConfirmation(instances, affected);
-    shell.service(Plugins.class).stop(name);
+    require(pluginService).stop(name);
     return output.render(
         new Result(backend.title(), backend.backend(), names),
         result ->
@@ -82,10 +93,10 @@ public final class BackendStop extends ShellCommand {
     }
   }
 
-  private static String tablesOn(Shell shell, List<String> instances) {
+  private String tablesOn(List<String> instances) {
     try {
       return Formats.names(
-          shell.service(Tables.class).list().stream()
+          require(tableService).list().stream()
               .filter(table -> instances.contains(table.instance()))
               .map(TableSummary::name)
               .toList());

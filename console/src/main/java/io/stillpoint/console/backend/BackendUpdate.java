@@ -1,24 +1,33 @@
 package io.stillpoint.console.backend;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.Plugins;
 import java.nio.file.Path;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Replaces a backend bundle in the running server. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:update")
 @Command(
-    name = "backend:update",
     header = "Updates a backend bundle without a restart.",
     description =
         "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not serve, the old one is restored.",
     footer = {"  backend:update /srv/stillpoint-sqlite-0.2.jar", "  backend:update sqlite"})
 public final class BackendUpdate extends ShellCommand {
+  @Reference volatile Optional<Plugins> pluginService;
+
   @Parameters(
       paramLabel = "BACKEND",
       description =
@@ -31,8 +40,8 @@ public final class BackendUpdate extends ShellCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    Plugins plugins = shell.service(Plugins.class);
+  protected String execute() {
+    Plugins plugins = require(pluginService);
     PluginChange change =
         backendOrJar.contains("/")
             ? plugins.update(Path.of(backendOrJar), discard)

@@ -1,7 +1,8 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendDetails;
@@ -14,20 +15,25 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Combines the engine's view of backend instances with the installed bundles and configurations.
+ * Thread-safe.
  */
+@Component(service = Instances.class)
 public final class Instances {
   /** The status of an instance that is configured but has not registered with the engine. */
   static final String ABSENT = "ABSENT";
 
-  private Instances() {}
+  @Reference volatile Optional<Backends> backendService;
+  @Reference volatile Optional<BackendBundles> bundleService;
 
   /** Returns all registered or configured instances, ordered by name. */
-  public static List<BackendSummary> list(Shell shell) {
-    List<BackendSummary> registered = shell.service(Backends.class).list();
-    BackendBundles bundles = shell.service(BackendBundles.class);
+  public List<BackendSummary> list() {
+    List<BackendSummary> registered = require(backendService).list();
+    BackendBundles bundles = require(bundleService);
     List<BackendSummary> rows = new ArrayList<>();
     for (BackendBundle backend : bundles.all()) {
       for (ConfiguredInstance configured : bundles.configured(backend)) {
@@ -50,9 +56,9 @@ public final class Instances {
   }
 
   /** Returns the limits and load of a listed instance, or empty if it is not registered. */
-  public static Optional<BackendDetails> describe(Shell shell, BackendSummary row) {
+  public Optional<BackendDetails> describe(BackendSummary row) {
     try {
-      return Optional.of(shell.service(Backends.class).describe(row.instance()));
+      return Optional.of(require(backendService).describe(row.instance()));
     } catch (AdminException e) {
       return Optional.empty();
     }

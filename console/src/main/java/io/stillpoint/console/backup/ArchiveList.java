@@ -1,23 +1,33 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.DisasterRecovery;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Lists the archives for point-in-time recovery. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("archive:list")
 @Command(
-    name = "archive:list",
     header = "Lists the times to which tables can be restored.",
     description = "Reads the backup store, so it includes the archives of deleted and lost tables.",
     footer = {"  archive:list", "  archive:list Music --json"})
 public final class ArchiveList extends ReadOnlyCommand {
+  @Reference volatile Optional<DisasterRecovery> disasterRecoveryService;
+
   @Parameters(
       arity = "0..1",
       paramLabel = "TABLE",
@@ -27,9 +37,9 @@ public final class ArchiveList extends ReadOnlyCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     return output.render(
-        shell.service(DisasterRecovery.class).archives().stream()
+        require(disasterRecoveryService).archives().stream()
             .filter(archive -> table == null || archive.table().equals(table))
             .toList(),
         ArchiveList::format);

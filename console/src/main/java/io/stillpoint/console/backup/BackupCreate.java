@@ -1,17 +1,23 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Backs up a table. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup:create")
 @Command(
-    name = "backup:create",
     header = "Backs up a table to the backup store.",
     footer = {"  backup:create Music", "  backup:create Music --name before-upgrade --rate 5000"})
 public final class BackupCreate extends JobCommand {
@@ -30,10 +36,8 @@ public final class BackupCreate extends JobCommand {
   @Mixin AccountOption account;
 
   @Override
-  String start(Shell shell) {
-    return shell
-        .service(Backups.class)
-        .create(account.id(), table, name == null ? table : name, rate);
+  String start() {
+    return require(backupService).create(account.id(), table, name == null ? table : name, rate);
   }
 
   @Override

@@ -1,23 +1,30 @@
 package io.stillpoint.console.backup;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Backups;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a backup. */
-@Command(
-    name = "backup:delete",
-    header = "Deletes a backup and its files.",
-    footer = "  backup:delete before-upgrade")
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup:delete")
+@Command(header = "Deletes a backup and its files.", footer = "  backup:delete before-upgrade")
 public final class BackupDelete extends ShellCommand {
+  @Reference volatile Optional<Backups> backupService;
+
   @Parameters(paramLabel = "BACKUP", description = "The backup's ID, ARN or unique name.")
   String backup;
 
   @Override
-  protected String execute(Shell shell) {
-    shell.service(Backups.class).delete(backup);
+  protected String execute() {
+    require(backupService).delete(backup);
     return "Deleting backup '" + backup + "'.";
   }
 }

@@ -1,34 +1,44 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackupSummary;
 import io.stillpoint.engine.admin.Backups;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Lists backups. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup:list")
 @Command(
-    name = "backup:list",
     header = "Lists the backups of all accounts, oldest first.",
     description =
         "A snapshot is of one instant. A logical copy may contain only part of a transaction.",
     footer = {"  backup:list", "  backup:list Music --json"})
 public final class BackupList extends ReadOnlyCommand {
+  @Reference volatile Optional<Backups> backupService;
+
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's backups.")
   String table;
 
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     return output.render(
-        shell.service(Backups.class).list().stream()
+        require(backupService).list().stream()
             .filter(backup -> table == null || backup.table().equals(table))
             .toList(),
         BackupList::format);

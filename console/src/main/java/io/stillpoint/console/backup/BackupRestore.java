@@ -1,23 +1,30 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
-import io.stillpoint.console.command.Shell;
-import io.stillpoint.engine.admin.Backups;
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.DisasterRecovery;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Restores a backup or a point in time to a new table, or everything that the store holds. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup:restore")
 @Command(
-    name = "backup:restore",
     header = "Restores a backup, a point in time or all tables.",
     customSynopsis = "backup:restore [--all] [--OPTION...] [BACKUP NEW_TABLE]",
     description =
@@ -28,6 +35,8 @@ import picocli.CommandLine.Parameters;
       "  backup:restore --all --master-key-file /safe/master.key --yes"
     })
 public final class BackupRestore extends JobCommand {
+  @Reference volatile Optional<DisasterRecovery> disasterRecoveryService;
+
   @Parameters(
       index = "0",
       arity = "0..1",
@@ -70,7 +79,7 @@ public final class BackupRestore extends JobCommand {
   }
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (all.selected ? source != null || time != null : table == null || all.hasOptions()) {
       throw usageError("Specify either BACKUP and NEW_TABLE, or --all with its options.");
     }
@@ -81,16 +90,15 @@ public final class BackupRestore extends JobCommand {
       throw usageError("--use applies once to --time, or to --all.");
     }
     return all.selected
-        ? all.execute(shell, instance, Set.copyOf(sources), this)
-        : super.execute(shell);
+        ? all.execute(disasterRecoveryService, instance, Set.copyOf(sources), this)
+        : super.execute();
   }
 
   @Override
-  String start(Shell shell) {
+  String start() {
     return time == null
-        ? shell.service(Backups.class).restore(source, table, instance)
-        : shell
-            .service(DisasterRecovery.class)
+        ? require(backupService).restore(source, table, instance)
+        : require(disasterRecoveryService)
             .restoreToTime(
                 account.id(),
                 source,

@@ -1,28 +1,37 @@
 package io.stillpoint.console.backup;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.Backups;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Rebuilds the list of backups from the store. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup:sync")
 @Command(
-    name = "backup:sync",
     header = "Rebuilds the list of backups from the backup store.",
     description =
         "Use it after copying backups into the store or removing them. It changes no files.",
     footer = "  backup:sync")
 public final class BackupSync extends ShellCommand {
+  @Reference volatile Optional<Backups> backupService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     return output.render(
-        shell.service(Backups.class).sync(),
+        require(backupService).sync(),
         result ->
             "Added "
                 + Formats.count(result.added(), "backup")

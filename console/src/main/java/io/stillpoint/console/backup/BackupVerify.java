@@ -1,26 +1,36 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.BackupSummary;
 import io.stillpoint.engine.admin.Backups;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Checks a backup without restoring it. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backup:verify")
 @Command(
-    name = "backup:verify",
     header = "Reads a whole backup and checks its checksums and items.",
     footer = "  backup:verify before-upgrade")
 public final class BackupVerify extends ReadOnlyCommand {
+  @Reference volatile Optional<Backups> backupService;
+
   @Parameters(paramLabel = "BACKUP", description = "The backup's ID, ARN or unique name.")
   String backup;
 
   @Override
-  protected String execute(Shell shell) {
-    Backups backups = shell.service(Backups.class);
+  protected String execute() {
+    Backups backups = require(backupService);
     ProgressReporter reporter = new ProgressReporter(System.err, "Reading the backup.");
     BackupSummary verified =
         reporter.run(

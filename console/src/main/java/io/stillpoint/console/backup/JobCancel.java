@@ -1,23 +1,32 @@
 package io.stillpoint.console.backup;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Jobs;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Cancels a job. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("job:cancel")
 @Command(
-    name = "job:cancel",
     header = "Cancels a job and removes its partial files or table.",
     footer = "  job:cancel 01798178400000-5f3a9c1e")
 public final class JobCancel extends ShellCommand {
+  @Reference volatile Optional<Jobs> jobService;
+
   @Parameters(paramLabel = "JOB", description = "An ID from job:list.")
   String id;
 
   @Override
-  protected String execute(Shell shell) {
-    shell.service(Jobs.class).cancel(id);
+  protected String execute() {
+    require(jobService).cancel(id);
     return "Canceling job " + id + "; see job:list.";
   }
 }

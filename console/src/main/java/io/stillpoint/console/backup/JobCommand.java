@@ -1,26 +1,32 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Reference;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Base class of commands that start a job and follow it. The job continues if the shell closes. */
 abstract class JobCommand extends ShellCommand {
+  @Reference volatile Optional<Backups> backupService;
+  @Reference volatile Optional<Jobs> jobService;
+
   @Option(names = "--no-wait", description = "Return as soon as the job has started.")
   boolean noWait;
 
   @Mixin OutputFormat output;
 
   /** Starts the job and returns its ID. */
-  abstract String start(Shell shell);
+  abstract String start();
 
   /** Describes the result of the completed job. */
   String describe(Backups backups, JobSummary job) {
@@ -30,27 +36,26 @@ abstract class JobCommand extends ShellCommand {
   }
 
   /** Returns the output for the completed job. */
-  String render(Shell shell, JobSummary job) {
-    return output.render(job, result -> describe(shell.service(Backups.class), result));
+  String render(JobSummary job) {
+    return output.render(job, result -> describe(require(backupService), result));
   }
 
   @Override
-  protected String execute(Shell shell) {
-    String id = start(shell);
-    JobSummary job = follow(shell, id);
+  protected String execute() {
+    String id = start();
+    JobSummary job = follow(id);
     if (job.finished() && !job.state().equals("COMPLETED")) {
       throw CommandException.failed(
           "The " + job.kind() + " of '" + job.table() + "' did not complete: " + job.problem());
     }
     return job.finished()
-        ? render(shell, job)
+        ? render(job)
         : output.render(job, running -> "Job " + id + " is running; see job:list.");
   }
 
   /** Prints the progress of a job until it ends, unless the user does not wait. */
-  final JobSummary follow(Shell shell, String id) {
-    return shell
-        .service(Jobs.class)
+  final JobSummary follow(String id) {
+    return require(jobService)
         .await(
             id,
             running ->

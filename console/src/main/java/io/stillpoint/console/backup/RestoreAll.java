@@ -1,9 +1,10 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.DisasterRecovery;
@@ -15,6 +16,7 @@ import io.stillpoint.engine.admin.JobSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -56,7 +58,11 @@ final class RestoreAll {
     return confirmed || resumeTtl || deleted || masterKey != null || deployment != null;
   }
 
-  String execute(Shell shell, String instance, Set<String> sources, JobCommand command) {
+  String execute(
+      Optional<DisasterRecovery> service,
+      String instance,
+      Set<String> sources,
+      JobCommand command) {
     if (masterKey != null && !masterKey.isAbsolute()) {
       throw CommandException.usageError(
           "Give the absolute path of the master key: the server reads it.");
@@ -64,7 +70,7 @@ final class RestoreAll {
       throw CommandException.usageError(
           "TTL can resume only once the restores have ended. Omit --no-wait or --resume-ttl.");
     }
-    DisasterRecovery recovery = shell.service(DisasterRecovery.class);
+    DisasterRecovery recovery = require(service);
     var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources);
     Plan plan = recovery.plan(request);
     if (plan.tables().isEmpty() && plan.keys().isEmpty()) {
@@ -79,7 +85,7 @@ final class RestoreAll {
     if (!command.output.isJson()) {
       ProgressReporter.printToSession(format(plan) + "\n");
     }
-    Outcome outcome = finish(shell, recovery.start(request), command);
+    Outcome outcome = finish(recovery.start(request), command);
     if (resumeTtl) {
       recovery.resumeTtl(request);
     }
@@ -105,14 +111,14 @@ final class RestoreAll {
   private record Outcome(List<String> failures, Set<String> warnings) {}
 
   /** Follows the jobs. */
-  private static Outcome finish(Shell shell, Plan started, JobCommand command) {
+  private static Outcome finish(Plan started, JobCommand command) {
     List<String> failures = new ArrayList<>();
     Set<String> warnings = new TreeSet<>();
     for (TableStep table : started.tables()) {
       if (table.action() == Action.BLOCKED) {
         failures.add(name(table) + ": " + table.note());
       } else if (table.action() == Action.RESTORING) {
-        JobSummary job = command.follow(shell, table.job());
+        JobSummary job = command.follow(table.job());
         if (job.finished() && !job.state().equals("COMPLETED")) {
           failures.add(name(table) + ": " + job.problem());
         } else if (job.finished() && !job.problem().isEmpty()) {

@@ -1,8 +1,11 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Backups;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,14 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Imports local files into a new table. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("table:import")
 @Command(
-    name = "table:import",
     header = "Creates a table from local DynamoDB JSON or CSV files.",
     description =
         "Files named *.gz or *.zst are decompressed. An invalid line fails the whole import.",
@@ -69,12 +75,11 @@ public final class TableImport extends JobCommand {
   @Mixin AccountOption account;
 
   @Override
-  String start(Shell shell) {
+  String start() {
     if ((key == null) == (definition == null)) {
       throw usageError("Specify either --key or --definition.");
     }
-    return shell
-        .service(Backups.class)
+    return require(backupService)
         .importTable(
             new Backups.ImportRequest(
                 account.id(),

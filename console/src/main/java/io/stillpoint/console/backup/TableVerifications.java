@@ -1,26 +1,36 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.TableVerifier;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Shows the results of verifications, including scheduled ones. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("table:verifications")
 @Command(
-    name = "table:verifications",
     header = "Shows each table's last verification, and the keys that mismatched.",
     footer = "  table:verifications --json")
 public final class TableVerifications extends ReadOnlyCommand {
+  @Reference volatile Optional<TableVerifier> verifierService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    return output.render(shell.service(TableVerifier.class).list(), TableVerifications::format);
+  protected String execute() {
+    return output.render(require(verifierService).list(), TableVerifications::format);
   }
 
   static String format(List<TableVerifier.Summary> results) {

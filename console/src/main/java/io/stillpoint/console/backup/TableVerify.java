@@ -1,23 +1,33 @@
 package io.stillpoint.console.backup;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.TableVerifier;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Verifies a table while it serves. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("table:verify")
 @Command(
-    name = "table:verify",
     header = "Checks a table's items, indexes and recovery archive while it serves.",
     description = "Exits with status 1 if a mismatch remains.",
     footer = {"  table:verify Music --archive", "  table:verify Music --repair --rate 5000"})
 public final class TableVerify extends JobCommand {
+  @Reference volatile Optional<TableVerifier> verifierService;
+
   @Parameters(paramLabel = "TABLE", description = "The table to verify.")
   String table;
 
@@ -33,14 +43,14 @@ public final class TableVerify extends JobCommand {
   @Mixin AccountOption account;
 
   @Override
-  String start(Shell shell) {
-    return shell.service(TableVerifier.class).start(account.id(), table, archive, repair, rate);
+  String start() {
+    return require(verifierService).start(account.id(), table, archive, repair, rate);
   }
 
   @Override
-  String render(Shell shell, JobSummary job) {
+  String render(JobSummary job) {
     List<TableVerifier.Summary> results =
-        shell.service(TableVerifier.class).list().stream()
+        require(verifierService).list().stream()
             .filter(
                 last -> last.account().equals(job.account()) && last.table().equals(job.table()))
             .filter(last -> archive || last.scope().equals("table"))

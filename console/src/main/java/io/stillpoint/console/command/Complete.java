@@ -1,5 +1,7 @@
 package io.stillpoint.console.command;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Backups;
@@ -14,6 +16,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -32,41 +37,54 @@ import picocli.CommandLine.ParseResult;
  * <p>Uses picocli's parser directly because {@code AutoComplete} neither tracks which positional
  * argument comes next nor omits options already given.
  */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("server:complete")
 @Command(
-    name = "server:complete",
     hidden = true,
     header = "Completes a command line.",
     footer = "  server:complete \"table:de\"")
 public final class Complete extends ReadOnlyCommand {
   private static final Logger LOG = LoggerFactory.getLogger(Complete.class);
 
+  @Reference volatile Optional<Tables> tableService;
+  @Reference volatile Optional<Backends> backendService;
+  @Reference volatile Optional<BackendBundles> bundleService;
+  @Reference volatile Optional<Backups> backupService;
+  @Reference volatile Optional<Jobs> jobService;
+  @Reference volatile Optional<Swaps> swapService;
+  @Reference volatile Optional<Snapshots> snapshotService;
+  @Reference Shell shell;
+
   @Parameters(arity = "0..1", paramLabel = "LINE", description = "The text before the cursor.")
   String line = "";
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     String command = line.substring(Math.max(line.lastIndexOf(';'), line.lastIndexOf('|')) + 1);
     String[] words = command.stripLeading().split("\\s+", -1);
     String prefix = words[words.length - 1];
-    return candidates(shell, words, prefix).stream()
+    return candidates(words, prefix).stream()
         .filter(word -> word.startsWith(prefix))
         .distinct()
         .sorted()
         .collect(Collectors.joining("\n"));
   }
 
-  private static List<String> candidates(Shell shell, String[] words, String prefix) {
+  private List<String> candidates(String[] words, String prefix) {
     if (words.length == 1) {
       return shell.visibleCommandNames();
     }
     if (!shell.commandNames().contains(words[0])) {
       return List.of();
     }
-    CommandLine parser = shell.parser(words[0]);
+    return shell.withParser(words[0], parser -> argumentCandidates(parser, words, prefix));
+  }
+
+  private List<String> argumentCandidates(CommandLine parser, String[] words, String prefix) {
     CommandSpec command = parser.getCommandSpec();
     OptionSpec previous = command.optionsMap().get(words[words.length - 2]);
     if (previous != null && previous.arity().min() > 0) {
-      return values(shell, previous);
+      return values(previous);
     }
     // The line is incomplete, so missing arguments must not fail the parse.
     command.parser().collectErrors(true);
@@ -77,7 +95,7 @@ public final class Complete extends ReadOnlyCommand {
             .filter(parameter -> !prefix.startsWith("-") && parameter.index().contains(position))
             .findFirst();
     List<String> candidates = new ArrayList<>();
-    next.ifPresent(parameter -> candidates.addAll(values(shell, parameter)));
+    next.ifPresent(parameter -> candidates.addAll(values(parameter)));
     // Offer options only once the required arguments are present or the word starts with a hyphen.
     if (next.isEmpty() || !next.get().required() || parsed.hasMatchedPositional(next.get())) {
       candidates.addAll(command.optionsMap().keySet());
@@ -87,24 +105,23 @@ public final class Complete extends ReadOnlyCommand {
   }
 
   /** Returns the possible values of an argument; empty if it is free-form or the lookup fails. */
-  private static List<String> values(Shell shell, ArgSpec argument) {
+  private List<String> values(ArgSpec argument) {
     try {
       return switch (argument.paramLabel()) {
         case "COMMAND" -> shell.visibleCommandNames();
-        case "TABLE" -> shell.service(Tables.class).names();
+        case "TABLE" -> require(tableService).names();
         case "INSTANCE" ->
-            shell.service(Backends.class).list().stream().map(BackendSummary::instance).toList();
-        case "BACKEND" -> shell.service(BackendBundles.class).backends();
-        case "BACKUP" ->
-            shell.service(Backups.class).list().stream().map(backup -> backup.id()).toList();
+            require(backendService).list().stream().map(BackendSummary::instance).toList();
+        case "BACKEND" -> require(bundleService).backends();
+        case "BACKUP" -> require(backupService).list().stream().map(backup -> backup.id()).toList();
         case "JOB" ->
-            shell.service(Jobs.class).list().stream()
+            require(jobService).list().stream()
                 .filter(job -> !job.finished())
                 .map(JobSummary::id)
                 .toList();
-        case "GROUP" -> shell.service(Swaps.class).groups();
+        case "GROUP" -> require(swapService).groups();
         case "ID" ->
-            shell.service(Snapshots.class).list().stream()
+            require(snapshotService).list().stream()
                 .map(snapshot -> Long.toString(snapshot.id()))
                 .toList();
         default -> List.of();

@@ -3,12 +3,17 @@ package io.stillpoint.console.command;
 import io.stillpoint.support.audit.AuditEvent.Result;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.CommandSessionListener;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Audits the commands that other bundles add to Gogo, such as {@code scr:disable}. They bypass the
  * {@link Shell}, and do not tell whether they change something.
  */
-public record ForeignCommandAuditor(Shell shell) implements CommandSessionListener {
+@Component
+public final class ForeignCommandAuditor implements CommandSessionListener {
+  @Reference Shell shell;
+
   @Override
   public void beforeExecute(CommandSession session, CharSequence line) {}
 

@@ -1,27 +1,31 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.console.output.TextTable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Lists the commands or prints the usage of one. */
-@Command(
-    name = "help",
-    header = "Lists the commands, or explains one.",
-    footer = "  help table:list")
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("help")
+@Command(header = "Lists the commands, or explains one.", footer = "  help table:list")
 public final class Help extends ReadOnlyCommand {
+  @Reference Shell shell;
+
   @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command to explain.")
   String command;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (command != null) {
       return shell.execute(command, "--help");
     }
     TextTable table = new TextTable("COMMAND", "DESCRIPTION");
     for (String name : shell.visibleCommandNames()) {
-      CommandLine.Help usage = shell.parser(name).getHelp();
+      CommandLine.Help usage = shell.withParser(name, CommandLine::getHelp);
       table.row(shortSynopsis(usage), usage.header());
     }
     return table + "\n\nRun COMMAND --help for options and examples, or 'exit' to leave the shell.";

@@ -5,9 +5,18 @@ import io.stillpoint.support.audit.Actor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.osgi.framework.BundleContext;
+import org.osgi.service.component.ComponentServiceObjects;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferenceScope;
+import org.osgi.util.tracker.ServiceTracker;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -16,32 +25,39 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Parses, runs and audits commands, and gives them access to the server's services. Thread-safe.
+ * Parses, runs and audits the {@link ShellCommand} services. Thread-safe.
  *
- * <p>A command's picocli model is built when the command is used, which keeps that cost out of
- * server startup.
+ * <p>A command's class is loaded and its picocli model is built when the command is used, which
+ * keeps that cost out of server startup.
  */
+@Component(service = Shell.class)
 public final class Shell {
 
   /** Inheritable because Gogo may run a command on a thread that it starts itself. */
   private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
 
-  private final Map<String, Class<? extends ShellCommand>> commands = new TreeMap<>();
-  private final BundleContext context;
-  private final Function<Class<?>, Object> services;
+  private final Map<String, ComponentServiceObjects<ShellCommand>> commands =
+      new ConcurrentSkipListMap<>();
 
-  /**
-   * Creates a shell for the given command classes.
-   *
-   * @param services returns the current service of a type, or null if none is registered
-   */
-  public Shell(
-      List<Class<? extends ShellCommand>> types,
-      BundleContext context,
-      Function<Class<?>, Object> services) {
-    types.forEach(type -> commands.put(type.getAnnotation(Command.class).name(), type));
-    this.context = context;
-    this.services = services;
+  private final Map<Class<?>, ServiceTracker<?, ?>> trackers = new ConcurrentHashMap<>();
+  @Activate BundleContext context;
+
+  /** Makes a command available. Called by Declarative Services. */
+  @Reference(
+      cardinality = ReferenceCardinality.MULTIPLE,
+      policy = ReferencePolicy.DYNAMIC,
+      scope = ReferenceScope.PROTOTYPE_REQUIRED)
+  public void addCommand(ComponentServiceObjects<ShellCommand> command, Map<String, ?> properties) {
+    commands.put(nameIn(properties), command);
+  }
+
+  void removeCommand(Map<String, ?> properties) {
+    commands.remove(nameIn(properties));
+  }
+
+  /** Returns the name in the service properties of a command. */
+  public static String nameIn(Map<String, ?> properties) {
+    return (String) properties.get(CommandName.PROPERTY);
   }
 
   /** Sets the user that the audit log records for commands run by the current thread. */
@@ -70,16 +86,19 @@ public final class Shell {
 
   /** Returns a service if it is currently registered. */
   public <S> Optional<S> findService(Class<S> type) {
-    return Optional.ofNullable(type.cast(services.apply(type)));
+    return Optional.ofNullable(
+        type.cast(trackers.computeIfAbsent(type, this::openTracker).getService()));
+  }
+
+  private ServiceTracker<?, ?> openTracker(Class<?> type) {
+    ServiceTracker<?, ?> tracker = new ServiceTracker<>(context, type, null);
+    tracker.open();
+    return tracker;
   }
 
   /** Returns a service, or fails the command if it is not registered. */
   public <S> S service(Class<S> type) {
-    return findService(type)
-        .orElseThrow(
-            () ->
-                CommandException.failed(
-                    "The engine is not running. See log/stillpoint.log in the data folder."));
+    return Services.require(findService(type));
   }
 
   /**
@@ -93,13 +112,17 @@ public final class Shell {
 
   /** Runs a command like {@link #execute}, and audits it under the given actor. */
   public String executeAs(Actor actor, String name, String... arguments) {
-    CommandLine parser = parser(name);
+    return withParser(name, parser -> parseAndExecute(actor, parser, arguments));
+  }
+
+  private static String parseAndExecute(Actor actor, CommandLine parser, String... arguments) {
     try {
       rejectFlagValues(parser, arguments);
       if (parser.parseArgs(arguments).isUsageHelpRequested()) {
         return parser.getUsageMessage(Ansi.OFF);
       }
-      return executeAndAudit(actor, parser.getCommand(), name, String.join(" ", arguments));
+      return executeAndAudit(
+          actor, parser.getCommand(), parser.getCommandName(), String.join(" ", arguments));
     } catch (ParameterException e) {
       CommandLine.Help help = parser.getHelp();
       throw CommandException.usageError(
@@ -118,11 +141,12 @@ public final class Shell {
     }
   }
 
-  private String executeAndAudit(Actor actor, ShellCommand command, String name, String arguments) {
+  private static String executeAndAudit(
+      Actor actor, ShellCommand command, String name, String arguments) {
     try {
       return command.isReadOnly()
-          ? command.execute(this)
-          : AuditLog.run(actor, name, arguments, () -> command.execute(this));
+          ? command.execute()
+          : AuditLog.run(actor, name, arguments, command::execute);
     } catch (AdminException e) {
       throw CommandException.failed(e.getMessage());
     }
@@ -130,18 +154,46 @@ public final class Shell {
 
   /** Returns the names of the commands that help and completion offer. */
   List<String> visibleCommandNames() {
-    return commands.keySet().stream()
-        .filter(name -> !commands.get(name).getAnnotation(Command.class).hidden())
-        .toList();
+    return commands.keySet().stream().filter(name -> !withCommand(name, Shell::isHidden)).toList();
   }
 
-  /** Returns a parser bound to a new instance of the command. */
-  CommandLine parser(String name) {
-    if (!commands.containsKey(name)) {
+  private static boolean isHidden(ShellCommand command) {
+    return command.getClass().getAnnotation(Command.class).hidden();
+  }
+
+  /** Applies an action to the parser of a new instance of a command. */
+  <T> T withParser(String name, Function<CommandLine, T> action) {
+    return withCommand(name, command -> action.apply(newParser(name, command)));
+  }
+
+  /** Applies an action to a new instance of a command, and then releases the instance. */
+  private <T> T withCommand(String name, Function<ShellCommand, T> action) {
+    ComponentServiceObjects<ShellCommand> instances = commands.get(name);
+    ShellCommand command = instances == null ? null : instances.getService();
+    if (command == null) {
       throw CommandException.failed(
           "Unknown command: " + name + ". Run 'help' to list the commands.");
     }
-    return new CommandLine(commands.get(name))
+    try {
+      return action.apply(command);
+    } finally {
+      release(instances, command);
+    }
+  }
+
+  private static void release(
+      ComponentServiceObjects<ShellCommand> instances, ShellCommand command) {
+    try {
+      instances.ungetService(command);
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      // The console has stopped, as after server:stop, and has released all instances. The
+      // command's result still stands.
+    }
+  }
+
+  private static CommandLine newParser(String name, ShellCommand command) {
+    return new CommandLine(command)
+        .setCommandName(name)
         // picocli would otherwise replace @path with the contents of a file on the server.
         .setExpandAtFiles(false)
         .setOverwrittenOptionsAllowed(true)

@@ -8,8 +8,25 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Base class of shell commands. picocli creates an instance for each invocation and sets its
- * annotated fields.
+ * Base class of shell commands. To add a command, write one subclass:
+ *
+ * <pre>
+ * &#64;Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+ * &#64;CommandName("table:count")
+ * &#64;Command(header = "Counts the tables.", footer = "  table:count")
+ * public final class TableCount extends ReadOnlyCommand {
+ *   &#64;Reference volatile Optional&lt;Tables&gt; tableService;
+ *
+ *   &#64;Override
+ *   protected String execute() {
+ *     return Formats.count(require(tableService).names().size(), "table");
+ *   }
+ * }
+ * </pre>
+ *
+ * <p>The prototype scope gives each invocation its own instance. Declarative Services sets the
+ * instance's references (see {@link Services}), and picocli sets its options and parameters. Do not
+ * extend another command: its name would be inherited.
  *
  * <p>In a subclass's {@link Command} annotation, {@code header} is the one-line summary that {@code
  * help} lists and {@code footer} holds the examples. {@link Complete} completes an argument
@@ -34,7 +51,7 @@ public abstract class ShellCommand {
    * @throws CommandException if the command fails
    * @throws AdminException if the engine rejects the operation
    */
-  protected abstract String execute(Shell shell);
+  protected abstract String execute();
 
   /** Returns whether this invocation changes nothing and is therefore not audited. */
   protected boolean isReadOnly() {

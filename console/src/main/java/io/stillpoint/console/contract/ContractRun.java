@@ -1,9 +1,11 @@
 package io.stillpoint.console.contract;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.plugins.BackendBundles;
 import java.io.IOException;
@@ -11,20 +13,28 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Runs the coordination matrix against scratch databases. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("contract:run")
 @Command(
-    name = "contract:run",
     header = "Runs metadata store crash tests on scratch databases.",
     description =
         "Runs concurrency and crash scenarios in a separate process against scratch databases, and writes matrix.tsv and matrix.md. A control scenario disables one safeguard and passes if the expected failure appears. A full run takes minutes and is CPU-intensive.",
     footer = {"  contract:run /srv/contract", "  contract:run /srv/contract main --rows COORD-2/"})
 public final class ContractRun extends ShellCommand {
   private static final String VARIABLE_PREFIX = "STILLPOINT_CONTRACT_";
+
+  @Reference TckRunner runner;
+  @Reference volatile Optional<BackendBundles> bundleService;
 
   @Parameters(
       index = "0",
@@ -47,16 +57,14 @@ public final class ContractRun extends ShellCommand {
   Pattern rows = Pattern.compile("");
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (!folder.isAbsolute()) {
       throw usageError("FOLDER must be an absolute path.");
     }
-    Map<String, String> environment = instance == null ? Map.of() : connectionSettings(shell);
+    Map<String, String> environment = instance == null ? Map.of() : connectionSettings();
     try {
       TckRunner.Result result =
-          shell
-              .service(TckRunner.class)
-              .run(folder, rows.pattern(), environment, ProgressReporter::printToSession);
+          runner.run(folder, rows.pattern(), environment, ProgressReporter::printToSession);
       if (!result.passed()) {
         throw CommandException.failed(result.summary());
       }
@@ -69,8 +77,8 @@ public final class ContractRun extends ShellCommand {
   }
 
   /** Returns the instance's configuration as environment variables for the TCK. */
-  private Map<String, String> connectionSettings(Shell shell) {
-    BackendBundles bundles = shell.service(BackendBundles.class);
+  private Map<String, String> connectionSettings() {
+    BackendBundles bundles = require(bundleService);
     Map<String, String> configuration =
         bundles
             .settings(Instances.requireBundle(bundles, "postgres"), instance)

@@ -1,27 +1,37 @@
 package io.stillpoint.console.health;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Runs the server's health checks and fails if any of them finds a problem. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("health:check")
 @Command(
-    name = "health:check",
     header = "Checks the server's health.",
     description = "Runs every registered health check. Exits with status 1 if one fails or warns.",
     footer = "  health:check --json")
 public final class HealthCheckCommand extends ReadOnlyCommand {
+  @Reference volatile Optional<HealthMonitor> healthService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    List<CheckResult> results = shell.service(HealthMonitor.class).checkAll();
+  protected String execute() {
+    List<CheckResult> results = require(healthService).checkAll();
     String report = output.render(results, HealthCheckCommand::format);
     long problems = results.stream().filter(result -> !result.ok()).count();
     if (problems > 0) {

@@ -151,7 +151,7 @@ public final class ServerChecks {
 
   private Result checkInstances() {
     ResultLog log = new ResultLog();
-    for (BackendSummary row : Instances.list(shell)) {
+    for (BackendSummary row : shell.service(Instances.class).list()) {
       String detail =
           row.reason().isEmpty()
               ? row.status()

@@ -1,21 +1,28 @@
 package io.stillpoint.console.key;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.request.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates an access key. This is the only time that its secret is shown. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("key:create")
 @Command(
-    name = "key:create",
     header = "Creates an access key and shows its secret once.",
     description =
         "From the first key on, every request to every server must be signed. Revoking all keys does not undo this.",
@@ -24,6 +31,8 @@ import picocli.CommandLine.Parameters;
       "  key:create shop --role=read-write --tables=Orders,cart-*"
     })
 public final class KeyCreate extends ShellCommand {
+  @Reference volatile Optional<AccessKeys> keyService;
+
   @Parameters(
       paramLabel = "NAME",
       description = "A name for the key, such as the application that uses it.")
@@ -51,12 +60,11 @@ public final class KeyCreate extends ShellCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     // picocli's own splitting drops empty patterns, which would turn "," into "all tables".
     List<String> patterns =
         tables.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
-    return output.render(
-        shell.service(AccessKeys.class).create(name, account, role, patterns), this::format);
+    return output.render(require(keyService).create(name, account, role, patterns), this::format);
   }
 
   private String format(AccessKeys.Created key) {

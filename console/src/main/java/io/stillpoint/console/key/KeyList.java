@@ -1,25 +1,33 @@
 package io.stillpoint.console.key;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.AccessKeys;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the access keys of all accounts. */
-@Command(
-    name = "key:list",
-    header = "Lists the access keys, without their secrets.",
-    footer = "  key:list --json")
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("key:list")
+@Command(header = "Lists the access keys, without their secrets.", footer = "  key:list --json")
 public final class KeyList extends ReadOnlyCommand {
+  @Reference volatile Optional<AccessKeys> keyService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    return output.render(shell.service(AccessKeys.class).list(), KeyList::format);
+  protected String execute() {
+    return output.render(require(keyService).list(), KeyList::format);
   }
 
   private static String format(List<AccessKeys.Summary> keys) {

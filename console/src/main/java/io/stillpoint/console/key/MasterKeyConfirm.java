@@ -1,25 +1,34 @@
 package io.stillpoint.console.key;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AccessKeys.Unconfirmed;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Lists the stored records that the master key has not signed, or signs some of them. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("masterkey:confirm")
 @Command(
-    name = "masterkey:confirm",
     header = "Lists or signs the migrations and imports that lack a signature.",
     description =
         "Confirm a record only if you recognize every endpoint, reference and path in it. Someone with access to the database may have written it.",
     footer = {"  masterkey:confirm", "  masterkey:confirm 5f0c2a9e41d7b3688c1e07a4d92b6f13"})
 public final class MasterKeyConfirm extends ShellCommand {
+  @Reference volatile Optional<AccessKeys> keyService;
+
   @Parameters(
       paramLabel = "CODE",
       description = "The records to sign, as listed without arguments.")
@@ -28,8 +37,8 @@ public final class MasterKeyConfirm extends ShellCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    AccessKeys keys = shell.service(AccessKeys.class);
+  protected String execute() {
+    AccessKeys keys = require(keyService);
     if (codes == null) {
       return output.render(keys.listUnconfirmed(), MasterKeyConfirm::format);
     }

@@ -1,7 +1,6 @@
 package io.stillpoint.console.metrics;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.probe.Probe;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Metric;
@@ -32,8 +31,8 @@ public final class MetricsCollector {
   private final ServerMetrics server;
 
   @Activate
-  public MetricsCollector(@Reference Shell shell) {
-    server = new ServerMetrics(shell);
+  public MetricsCollector(@Reference ServerMetrics server) {
+    this.server = server;
     builtIn =
         List.of(
             new Probe<>("backends", server::backends),

@@ -1,8 +1,9 @@
 package io.stillpoint.console.metrics;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.console.backend.Instances;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
@@ -19,26 +20,31 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Derives metrics from the services that the shell commands use. Methods block as those services
  * do.
  */
-final class ServerMetrics {
+@Component(service = ServerMetrics.class)
+public final class ServerMetrics {
   /** Prometheus reserves the label {@code instance} for the scraped server. */
   static final String INSTANCE = "backend_instance";
 
-  private final Shell shell;
-
-  ServerMetrics(Shell shell) {
-    this.shell = shell;
-  }
+  @Reference volatile Optional<ConfigurationFiles> configurationService;
+  @Reference volatile Optional<Poller> pollerService;
+  @Reference volatile Optional<Swaps> swapService;
+  @Reference volatile Optional<Jobs> jobService;
+  @Reference volatile Optional<HealthMonitor> healthService;
+  @Reference Instances instances;
 
   List<Metric> backends() {
     List<Metric> metrics = new ArrayList<>();
-    for (BackendSummary row : Instances.list(shell)) {
+    for (BackendSummary row : instances.list()) {
       Map<String, String> labels = Map.of(INSTANCE, row.instance());
       metrics.add(
           new Metric(
@@ -46,7 +52,7 @@ final class ServerMetrics {
               "Whether the instance is serving without a problem",
               labels,
               Instances.isHealthy(row) ? 1 : 0));
-      Instances.describe(shell, row).ifPresent(details -> addLoad(metrics, labels, details));
+      instances.describe(row).ifPresent(details -> addLoad(metrics, labels, details));
     }
     return metrics;
   }
@@ -93,11 +99,11 @@ final class ServerMetrics {
             "configuration_problems",
             "Files in etc/ that are not fully in effect",
             Map.of(),
-            shell.service(ConfigurationFiles.class).problems().size()));
+            require(configurationService).problems().size()));
   }
 
   List<Metric> poller() {
-    PollerStatus status = shell.service(Poller.class).status();
+    PollerStatus status = require(pollerService).status();
     List<Metric> metrics = new ArrayList<>();
     metrics.add(
         new Metric(
@@ -147,7 +153,7 @@ final class ServerMetrics {
 
   List<Metric> swaps() {
     List<Metric> metrics = new ArrayList<>();
-    for (SwapSummary swap : shell.service(Swaps.class).list()) {
+    for (SwapSummary swap : require(swapService).list()) {
       if (!swap.state().equals("ENDED")) {
         Map<String, String> labels =
             Map.of("account", swap.account(), "table", swap.table(), "state", swap.state());
@@ -163,7 +169,7 @@ final class ServerMetrics {
   }
 
   List<Metric> jobs() {
-    List<JobSummary> jobs = shell.service(Jobs.class).list();
+    List<JobSummary> jobs = require(jobService).list();
     List<Metric> metrics = new ArrayList<>();
     jobs.stream()
         .collect(Collectors.groupingBy(job -> Map.of("kind", job.kind(), "state", job.state())))
@@ -187,8 +193,7 @@ final class ServerMetrics {
 
   List<Metric> health() {
     Map<String, Integer> worst = new TreeMap<>();
-    shell
-        .service(HealthMonitor.class)
+    require(healthService)
         .recentResults()
         .forEach(result -> worst.merge(result.check(), result.status().level(), Math::max));
     return worst.entrySet().stream()

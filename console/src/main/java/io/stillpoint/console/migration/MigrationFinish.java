@@ -1,30 +1,39 @@
 package io.stillpoint.console.migration;
 
+import static io.stillpoint.console.command.Services.require;
 import static java.util.stream.Collectors.joining;
 
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Migrations;
 import io.stillpoint.engine.admin.Migrations.Summary;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Makes copies writable. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("migration:finish")
 @Command(
-    name = "migration:finish",
     header = "Compares a copy a last time, and makes it writable.",
     description =
         "Stop writing to the source first. Stillpoint checks that the source is quiet, but cannot fence it: a later write to the source is lost. The comparison reads the whole source, and continues if the shell closes.",
     footer = "  migration:finish Orders Customers")
 public final class MigrationFinish extends MigrationCommand {
   private static final Set<String> CAUGHT_UP = Set.of("FOLLOWING", "FINISHING", "FINISHED");
+
+  @Reference volatile Optional<Migrations> migrationService;
 
   @Parameters(arity = "1..*", paramLabel = "TABLE", description = "The copies.")
   List<String> tables;
@@ -47,8 +56,8 @@ public final class MigrationFinish extends MigrationCommand {
   boolean force;
 
   @Override
-  protected String execute(Shell shell) {
-    Migrations migrations = shell.service(Migrations.class);
+  protected String execute() {
+    Migrations migrations = require(migrationService);
     List<Summary> open =
         tables.stream()
             .map(table -> migrations.find(account.id(), table))

@@ -1,8 +1,10 @@
 package io.stillpoint.console.migration;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
@@ -10,15 +12,20 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Migrations;
 import io.stillpoint.engine.admin.Migrations.Plan;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Starts migrations, or checks whether they could start. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("migration:start")
 @Command(
-    name = "migration:start",
     header = "Copies live tables from another DynamoDB endpoint.",
     description =
         "The copy follows the source's stream and is read-only until migration:finish. The source is never changed. Without --access-key, the server uses the AWS SDK's default credentials.",
@@ -27,6 +34,8 @@ import picocli.CommandLine.Parameters;
       "  migration:start Orders Customers --from https://dynamodb.eu-west-1.amazonaws.com --rate 2000"
     })
 public final class MigrationStart extends ShellCommand {
+  @Reference volatile Optional<Migrations> migrationService;
+
   @Parameters(arity = "1..*", paramLabel = "NAME", description = "The tables to copy.")
   List<String> tables;
 
@@ -84,8 +93,8 @@ public final class MigrationStart extends ShellCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    Migrations migrations = shell.service(Migrations.class);
+  protected String execute() {
+    Migrations migrations = require(migrationService);
     var request =
         new Migrations.Request(
             account.id(),

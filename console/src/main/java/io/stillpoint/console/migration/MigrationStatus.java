@@ -1,21 +1,31 @@
 package io.stillpoint.console.migration;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Migrations;
 import io.stillpoint.engine.admin.Migrations.Summary;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows migrations, optionally waiting until they follow their sources. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("migration:status")
 @Command(
-    name = "migration:status",
     header = "Shows open migrations and those that finished in the last day.",
     description =
         "The copy has every change that is older than LAG. A stopped migration has missed changes, and needs migration:resync.",
     footer = {"  migration:status", "  migration:status Orders --wait"})
 public final class MigrationStatus extends MigrationCommand {
+  @Reference volatile Optional<Migrations> migrationService;
+
   @Parameters(paramLabel = "TABLE", description = "Show only these tables' migrations.")
   List<String> tables;
 
@@ -25,8 +35,8 @@ public final class MigrationStatus extends MigrationCommand {
   boolean follow;
 
   @Override
-  protected String execute(Shell shell) {
-    Migrations migrations = shell.service(Migrations.class);
+  protected String execute() {
+    Migrations migrations = require(migrationService);
     List<Summary> selected =
         tables == null
             ? migrations.list().stream().filter(each -> account.covers(each.account())).toList()

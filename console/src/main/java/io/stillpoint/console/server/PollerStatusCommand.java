@@ -1,20 +1,28 @@
 package io.stillpoint.console.server;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Shows the poller's activity and the pending background work (OPS-4). */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("poller:status")
 @Command(
-    name = "poller:status",
     header = "Shows pending background work and what blocks it.",
     description =
         "Lists tables being created or deleted, index backfills, and drops that another database session is blocking. For swaps, use swap:status.",
@@ -35,12 +43,14 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
           "timer",
           "Periodic check");
 
+  @Reference volatile Optional<Poller> pollerService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     return output.render(
-        shell.service(Poller.class).status(),
+        require(pollerService).status(),
         status ->
             TextTable.join(
                 overview(status),

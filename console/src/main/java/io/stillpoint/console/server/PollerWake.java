@@ -1,19 +1,26 @@
 package io.stillpoint.console.server;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Poller;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Requests an immediate reconciliation pass. */
-@Command(
-    name = "poller:wake",
-    header = "Checks for pending background work now.",
-    footer = "  poller:wake")
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("poller:wake")
+@Command(header = "Checks for pending background work now.", footer = "  poller:wake")
 public final class PollerWake extends ShellCommand {
+  @Reference volatile Optional<Poller> pollerService;
+
   @Override
-  protected String execute(Shell shell) {
-    shell.service(Poller.class).wake();
+  protected String execute() {
+    require(pollerService).wake();
     return "Requested a check. Run poller:status to see the result.";
   }
 }

@@ -1,8 +1,11 @@
 package io.stillpoint.console.server;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
@@ -10,22 +13,29 @@ import io.stillpoint.engine.admin.Servers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the servers of the cluster. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("server:list")
 @Command(
-    name = "server:list",
     header = "Lists the servers that share the metadata store.",
     description = "--json adds the version of every bundle, and the findings of the health checks.",
     footer = "  server:list --json")
 public final class ServerList extends ReadOnlyCommand {
+  @Reference volatile Optional<Servers> serverService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    KnownServers known = KnownServers.read(shell.service(Servers.class));
+  protected String execute() {
+    KnownServers known = KnownServers.read(require(serverService));
     String list = output.render(known.servers(), ServerList::format);
     if (!known.problem().isEmpty()) {
       throw CommandException.failedWithOutput(list, known.problem());

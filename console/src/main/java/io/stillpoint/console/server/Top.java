@@ -1,25 +1,35 @@
 package io.stillpoint.console.server;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Usage;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Shows who is using this server. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("top")
 @Command(
-    name = "top",
     header = "Shows the busiest tables, access keys and partition keys.",
     description =
         "Covers the last 10 to 20 seconds on this server. Ranks by the time that requests took.",
     footer = {"  top", "  top --limit 50 --json"})
 public final class Top extends ReadOnlyCommand {
+  @Reference volatile Optional<RequestStatistics> statisticsService;
+
   @Option(
       names = "--limit",
       paramLabel = "N",
@@ -34,11 +44,11 @@ public final class Top extends ReadOnlyCommand {
       List<Usage.HotKey> partitionKeys) {}
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (limit == 0) {
       throw usageError("--limit must be at least 1");
     }
-    Usage usage = shell.service(RequestStatistics.class).usage();
+    Usage usage = require(statisticsService).usage();
     return output.render(
         new Busiest(first(usage.tables()), first(usage.accessKeys()), first(usage.partitionKeys())),
         Top::format);

@@ -1,8 +1,10 @@
 package io.stillpoint.console.snapshot;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.Json;
@@ -13,15 +15,20 @@ import io.stillpoint.engine.admin.ExportSummary;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Tables;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Exports a table to a file and reports progress. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("snapshot:export")
 @Command(
-    name = "snapshot:export",
     header = "Exports a consistent snapshot of a table to a file.",
     description = "Writes one {\"Item\":...} line per item, in key order.",
     footer = {
@@ -32,6 +39,9 @@ import picocli.CommandLine.Parameters;
 public final class SnapshotExport extends ShellCommand {
   private static final String HINT =
       "The export continues if the shell closes. Use snapshot:list and snapshot:close to cancel it.";
+
+  @Reference volatile Optional<Snapshots> snapshotService;
+  @Reference volatile Optional<Tables> tableService;
 
   @Parameters(index = "0", paramLabel = "TABLE", description = "The table to export.")
   String table;
@@ -62,13 +72,13 @@ public final class SnapshotExport extends ShellCommand {
   @Mixin AccountOption account;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (discard == (file != null)) {
       throw usageError("Specify either FILE or --discard.");
     }
-    Snapshots snapshots = shell.service(Snapshots.class);
+    Snapshots snapshots = require(snapshotService);
     ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder, logical);
-    long total = shell.findService(Tables.class).map(this::estimateItemCount).orElse(0L);
+    long total = tableService.map(this::estimateItemCount).orElse(0L);
     ProgressReporter reporter = new ProgressReporter(System.err, HINT);
     Predicate<ExportSummary> progress =
         current -> {

@@ -1,7 +1,10 @@
 package io.stillpoint.console.snapshot;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
@@ -11,21 +14,28 @@ import io.stillpoint.engine.admin.Snapshots;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the open snapshots and each instance's remaining snapshot capacity. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("snapshot:list")
 @Command(
-    name = "snapshot:list",
     header = "Lists the open snapshots and each instance's free permits.",
     footer = "  snapshot:list --json")
 public final class SnapshotList extends ReadOnlyCommand {
+  @Reference volatile Optional<Snapshots> snapshotService;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    Snapshots snapshots = shell.service(Snapshots.class);
+  protected String execute() {
+    Snapshots snapshots = require(snapshotService);
     return output.render(
         snapshots.list(),
         open -> formatSnapshots(open) + "\n\n" + formatCapacities(snapshots.capacities()));

@@ -32,11 +32,7 @@ import org.slf4j.LoggerFactory;
  * Accepts shell connections on a Unix domain socket. If the framework property {@value
  * #RUN_DIRECTORY_PROPERTY} is not set, the server runs without a shell.
  */
-@Component(
-    service = ShellSocket.class,
-    immediate = true,
-    // Accept clients only while the commands are registered.
-    reference = @Reference(name = "commands", service = GogoCommands.class))
+@Component(service = ShellSocket.class, immediate = true)
 public final class ShellSocket {
   /** The framework property that holds the absolute path of the data folder's run directory. */
   public static final String RUN_DIRECTORY_PROPERTY = "stillpoint.run";
@@ -46,6 +42,7 @@ public final class ShellSocket {
   private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final CommandProcessor processor;
+  private final GogoCommands commands;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionIds = new AtomicInteger();
   private SocketLocation location;
@@ -57,7 +54,11 @@ public final class ShellSocket {
    * shell.
    */
   @Activate
-  public ShellSocket(BundleContext context, @Reference CommandProcessor processor) {
+  public ShellSocket(
+      BundleContext context,
+      @Reference CommandProcessor processor,
+      @Reference GogoCommands commands) {
+    this.commands = commands;
     this.processor = processor;
     String runDirectory = context.getProperty(RUN_DIRECTORY_PROPERTY);
     if (runDirectory == null) {
@@ -82,6 +83,7 @@ public final class ShellSocket {
   }
 
   private void accept() {
+    commands.awaitCommands();
     while (true) {
       try {
         serve(server.accept());

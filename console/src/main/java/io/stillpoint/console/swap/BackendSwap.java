@@ -1,15 +1,17 @@
 package io.stillpoint.console.swap;
 
+import static io.stillpoint.console.command.Services.require;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
@@ -18,16 +20,21 @@ import io.stillpoint.engine.admin.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Starts a swap, or checks whether one could start. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("backend:swap")
 @Command(
-    name = "backend:swap",
     header = "Moves a table to another instance while it serves.",
     description =
         "The swap runs in the background; follow it with swap:status. After cutover, the old copy stays as of that moment until swap:finish deletes it or swap:back catches it up and moves the table back. Tables that share transactions must move together, with --group or --all-from.",
@@ -38,6 +45,10 @@ import picocli.CommandLine.Parameters;
       "  backend:swap --all-from local --to pg"
     })
 public final class BackendSwap extends ShellCommand {
+  @Reference volatile Optional<Swaps> swapService;
+  @Reference volatile Optional<Tables> tableService;
+  @Reference volatile Optional<Backends> backendService;
+
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "The table to move.")
   String table;
 
@@ -73,12 +84,12 @@ public final class BackendSwap extends ShellCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    Map<String, List<String>> tablesByAccount = selectTables(shell);
-    Swaps swaps = shell.service(Swaps.class);
+  protected String execute() {
+    Map<String, List<String>> tablesByAccount = selectTables();
+    Swaps swaps = require(swapService);
     if (dryRun) {
       List<SwapPlan> plans = plan(swaps, tablesByAccount);
-      BatchLimitWarning.print(shell, plans.stream().map(SwapPlan::source), target);
+      BatchLimitWarning.print(backendService, plans.stream().map(SwapPlan::source), target);
       requireUnblocked(plans, "The swap would be rejected.");
       return output.render(plans, SwapFormatter::formatPlans);
     }
@@ -87,7 +98,8 @@ public final class BackendSwap extends ShellCommand {
       requireUnblocked(plan(swaps, tablesByAccount), "A table cannot move. Nothing was changed.");
     }
     List<SwapSummary> started = begin(swaps, tablesByAccount);
-    BatchLimitWarning.print(shell, started.stream().map(SwapSummary::servingInstance), target);
+    BatchLimitWarning.print(
+        backendService, started.stream().map(SwapSummary::servingInstance), target);
     return output.render(started, SwapFormatter::formatSwaps);
   }
 
@@ -122,7 +134,7 @@ public final class BackendSwap extends ShellCommand {
     }
   }
 
-  private Map<String, List<String>> selectTables(Shell shell) {
+  private Map<String, List<String>> selectTables() {
     if (Stream.of(table, group, source).filter(selector -> selector != null).count() != 1) {
       throw usageError("Specify exactly one of TABLE, --group and --all-from.");
     }
@@ -130,16 +142,14 @@ public final class BackendSwap extends ShellCommand {
       return Map.of(account.id(), List.of(table));
     }
     if (group != null) {
-      return Map.of(account.id(), shell.service(Swaps.class).group(account.id(), group));
+      return Map.of(account.id(), require(swapService).group(account.id(), group));
     }
-    return tablesOfSource(shell);
+    return tablesOfSource();
   }
 
-  private Map<String, List<String>> tablesOfSource(Shell shell) {
+  private Map<String, List<String>> tablesOfSource() {
     List<TableSummary> onSource =
-        shell.service(Tables.class).list().stream()
-            .filter(row -> row.instance().equals(source))
-            .toList();
+        require(tableService).list().stream().filter(row -> row.instance().equals(source)).toList();
     Map<String, List<String>> selected =
         onSource.stream()
             .filter(row -> account.covers(row.account()))

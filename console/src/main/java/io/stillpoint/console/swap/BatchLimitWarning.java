@@ -1,12 +1,12 @@
 package io.stillpoint.console.swap;
 
 import io.stillpoint.console.command.ProgressReporter;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.Backends;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -18,14 +18,14 @@ public final class BatchLimitWarning {
    * Prints a line to the session's error stream for each source with a higher limit than the
    * target.
    */
-  static void print(Shell shell, Stream<String> sources, String target) {
-    list(shell, sources, target).forEach(ProgressReporter::printToSession);
+  static void print(Optional<Backends> service, Stream<String> sources, String target) {
+    list(service, sources, target).forEach(ProgressReporter::printToSession);
   }
 
   /** Returns a warning for each source with a higher limit than the target. */
-  public static List<String> list(Shell shell, Stream<String> sources, String target) {
-    return shell
-        .findService(Backends.class)
+  public static List<String> list(
+      Optional<Backends> service, Stream<String> sources, String target) {
+    return service
         .map(
             backends ->
                 sources.distinct().flatMap(source -> compare(backends, source, target)).toList())

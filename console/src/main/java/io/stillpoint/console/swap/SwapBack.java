@@ -1,13 +1,18 @@
 package io.stillpoint.console.swap;
 
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Reverses the cutover of swaps. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("swap:back")
 @Command(
-    name = "swap:back",
     header = "Moves a table back after cutover.",
     description =
         "Catches up the old copy with the writes made since cutover, then cuts over to it.")

@@ -1,12 +1,15 @@
 package io.stillpoint.console.swap;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Reference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,6 +18,8 @@ import picocli.CommandLine.Parameters;
 /** Base class of commands that change the state of existing swaps, selected by table or group. */
 @Command(footer = {"  ${COMMAND-NAME} Music", "  ${COMMAND-NAME} --group shop"})
 abstract class SwapControlCommand extends ShellCommand {
+  @Reference volatile Optional<Swaps> swapService;
+
   @Parameters(
       paramLabel = "TABLE",
       description = "The tables to act on, each with all other tables of its swap.")
@@ -33,11 +38,11 @@ abstract class SwapControlCommand extends ShellCommand {
   abstract List<SwapSummary> apply(Swaps swaps, String accountId, List<String> tableNames);
 
   @Override
-  protected final String execute(Shell shell) {
+  protected final String execute() {
     if ((tables == null) == (group == null)) {
       throw usageError("Specify either TABLE or --group.");
     }
-    Swaps swaps = shell.service(Swaps.class);
+    Swaps swaps = require(swapService);
     List<String> selected = group == null ? tables : swaps.group(account.id(), group);
     return output.render(apply(swaps, account.id(), selected), SwapFormatter::formatSwaps);
   }

@@ -1,14 +1,19 @@
 package io.stillpoint.console.swap;
 
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Completes swaps by deleting their old copies. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("swap:finish")
 @Command(
-    name = "swap:finish",
     header = "Ends a swap after cutover and deletes the old copy.",
     description = "The table stays where it is. After this, swap:back is no longer possible.")
 public final class SwapFinish extends SwapControlCommand {

@@ -1,22 +1,30 @@
 package io.stillpoint.console.swap;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows the state of swaps, optionally waiting for one to settle. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("swap:status")
 @Command(
-    name = "swap:status",
     header = "Shows open swaps and those that ended in the last day.",
     description = {
       "States:",
@@ -29,6 +37,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  swap:status", "  swap:status Music --wait"})
 public final class SwapStatus extends ReadOnlyCommand {
+  @Reference volatile Optional<Swaps> swapService;
+
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's swap.")
   String table;
 
@@ -41,11 +51,11 @@ public final class SwapStatus extends ReadOnlyCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     if (follow && table == null) {
       throw usageError("--wait requires a TABLE.");
     }
-    Swaps swaps = shell.service(Swaps.class);
+    Swaps swaps = require(swapService);
     Predicate<SwapSummary> keepWaiting =
         swap -> follow && ProgressReporter.printToSession(SwapFormatter.formatProgress(swap));
     List<SwapSummary> result =

@@ -1,9 +1,12 @@
 package io.stillpoint.console.table;
 
+import static io.stillpoint.console.command.Services.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.console.output.OutputFormat;
@@ -11,18 +14,25 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Tables;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Summarizes a table's DescribeTable response and shows which instance holds the table. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("table:describe")
 @Command(
-    name = "table:describe",
     header = "Shows a table's instance, keys, indexes and size.",
     description = "With --json, prints the complete DescribeTable response.",
     footer = {"  table:describe Music", "  table:describe Music --json"})
 public final class TableDescribe extends ReadOnlyCommand {
+  @Reference volatile Optional<Tables> tableService;
+
   @Parameters(paramLabel = "TABLE", description = "The table to show.")
   String name;
 
@@ -30,8 +40,8 @@ public final class TableDescribe extends ReadOnlyCommand {
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    Tables tables = shell.service(Tables.class);
+  protected String execute() {
+    Tables tables = require(tableService);
     if (output.isJson()) {
       return tables.describeJson(account.id(), name);
     }

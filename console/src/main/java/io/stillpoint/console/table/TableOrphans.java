@@ -1,8 +1,11 @@
 package io.stillpoint.console.table;
 
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
-import io.stillpoint.console.command.Shell;
+import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
@@ -12,27 +15,35 @@ import io.stillpoint.engine.admin.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists orphans together with the commands that would delete them (DROP-11). */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("table:orphans")
 @Command(
-    name = "table:orphans",
     header = "Lists stored data that belongs to no registered table.",
     description =
         "Restoring a database to an earlier time can leave orphaned data or whole orphaned tables. Delete them with table:reclaim.",
     footer = "  table:orphans --json")
 public final class TableOrphans extends ReadOnlyCommand {
+  @Reference volatile Optional<Tables> tableService;
+  @Reference Instances instances;
+
   @Mixin OutputFormat output;
 
   @Override
-  protected String execute(Shell shell) {
-    List<OrphanSummary> rows = new ArrayList<>(shell.service(Tables.class).orphans());
+  protected String execute() {
+    List<OrphanSummary> rows = new ArrayList<>(require(tableService).orphans());
     // The engine does not search a rejected instance, and does not know one whose bundle is down.
-    for (BackendSummary instance : Instances.list(shell)) {
+    for (BackendSummary instance : instances.list()) {
       if (!instance.status().equals("SERVING")
           && rows.stream().noneMatch(row -> row.instance().equals(instance.instance()))) {
         rows.add(

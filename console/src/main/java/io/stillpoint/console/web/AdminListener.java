@@ -1,6 +1,5 @@
 package io.stillpoint.console.web;
 
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.InstanceConfiguration;
@@ -12,9 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -40,7 +41,8 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   private static final String ADDRESS = "stillpoint.admin.address";
   private static final String PROBLEM = "stillpoint.admin.problem";
 
-  private final Shell shell;
+  private final BundleContext context;
+  private final Function<AdminSettings, Router> routers;
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final ServiceRegistration<HealthCheck> registration;
   private final ConfigurationStatus status;
@@ -50,12 +52,18 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   private volatile String problem = "";
 
   @Activate
-  public AdminListener(Map<String, Object> configuration, @Reference Shell shell) {
-    this.shell = shell;
-    status = new ConfigurationStatus(shell.context(), AdminSettings.PID);
+  public AdminListener(
+      Map<String, Object> configuration,
+      BundleContext context,
+      @Reference MonitoringApi monitoring,
+      @Reference StatusApi statusApi,
+      @Reference ActionApi actions) {
+    this.context = context;
+    routers = settings -> new Router(monitoring, statusApi, actions, settings, sessions);
+    status = new ConfigurationStatus(context, AdminSettings.PID);
     configure(configuration);
     HealthCheck check = this::checkHealth;
-    registration = shell.context().registerService(HealthCheck.class, check, serviceProperties());
+    registration = context.registerService(HealthCheck.class, check, serviceProperties());
   }
 
   @Modified
@@ -84,7 +92,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       Optional<String> unknown = AdminSettings.unknownKeys(configuration);
       unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", AdminSettings.PID, warning));
       status.requireKnown(unknown);
-      restart(AdminSettings.of(configuration, shell.context()::getProperty));
+      restart(AdminSettings.of(configuration, context::getProperty));
       problem = "";
       status.accepted(unknown);
     } catch (IOException | IllegalArgumentException e) {
@@ -113,7 +121,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   }
 
   private void start(AdminSettings settings, int previousPort) throws IOException {
-    server = new AdminServer(settings, previousPort, new Router(shell, settings, sessions));
+    server = new AdminServer(settings, previousPort, routers.apply(settings));
     LOG.info("The admin listener is at {}.", server.address());
     if (!settings.host().isLoopbackAddress() && settings.tls().isEmpty()) {
       LOG.warn(

@@ -1,20 +1,27 @@
 package io.stillpoint.console.web;
 
-import io.stillpoint.console.command.Shell;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Ends the web console's sessions and invalidates unused tokens. */
-@Command(
-    name = "console:revoke",
-    header = "Signs everyone out of this server's web console.",
-    footer = "  console:revoke")
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("console:revoke")
+@Command(header = "Signs everyone out of this server's web console.", footer = "  console:revoke")
 public final class ConsoleRevoke extends ShellCommand {
+  @Reference volatile Optional<AdminListener> listenerService;
+
   @Override
-  protected String execute(Shell shell) {
+  protected String execute() {
     return "Ended "
-        + Formats.count(shell.service(AdminListener.class).sessions().revokeAll(), "session")
+        + Formats.count(require(listenerService).sessions().revokeAll(), "session")
         + ".";
   }
 }

@@ -1,26 +1,36 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Prints a token with which the shell's user can sign in to the web console. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("console:token")
 @Command(
-    name = "console:token",
     header = "Creates a sign-in token for the web console.",
     description =
         "The token works once, on this server, within 5 minutes. The session lasts 8 hours.",
     footer = "  console:token")
 public final class ConsoleToken extends ShellCommand {
+  @Reference volatile Optional<AdminListener> listenerService;
+
   @Mixin OutputFormat output;
 
   record Issued(String url, String token) {}
 
   @Override
-  protected String execute(Shell shell) {
-    AdminListener listener = shell.service(AdminListener.class);
+  protected String execute() {
+    AdminListener listener = require(listenerService);
     return output.render(
         new Issued(listener.address(), listener.sessions().issueToken(Shell.user())),
         issued ->

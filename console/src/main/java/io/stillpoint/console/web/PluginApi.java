@@ -1,5 +1,7 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Shell;
@@ -14,16 +16,25 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Serves the Plugins page. Its actions run the shell's commands, and so share their safeguards and
  * their audit. The server keeps one upload, which bounds the disk space. Thread-safe.
  */
-final class PluginApi {
-  private final Shell shell;
-  private final AdminSettings settings;
+@Component(service = PluginApi.class)
+public final class PluginApi {
+  @Reference volatile Optional<Plugins> pluginService;
+  @Reference volatile Optional<Quarantine> quarantineService;
+  @Reference Shell shell;
+  @Activate BundleContext context;
+
   private JarUpload upload;
 
   record Status(
@@ -32,55 +43,63 @@ final class PluginApi {
       List<QuarantineSummary> quarantine,
       List<RejectedFile> rejectedFiles,
       String trust,
-      boolean mayUpload) {}
+      boolean mayUpload) {
+    /** Applies the setting {@code pluginUpload}. */
+    Status under(AdminSettings settings) {
+      return new Status(
+          installed,
+          activity,
+          quarantine,
+          rejectedFiles,
+          trust,
+          settings.pluginUpload().orElse(mayUpload));
+    }
+  }
 
   record Inspected(PluginSummary jar, String sha256) {}
 
-  PluginApi(Shell shell, AdminSettings settings) {
-    this.shell = shell;
-    this.settings = settings;
-  }
-
+  /** Returns the status under the default settings. */
   Status status() {
-    Plugins plugins = shell.service(Plugins.class);
+    Plugins plugins = require(pluginService);
     return new Status(
         plugins.installed(),
         plugins.activity(),
-        shell.service(Quarantine.class).list(),
+        require(quarantineService).list(),
         plugins.rejectedFiles(),
         plugins.trust(),
-        mayUpload());
+        mayUploadByDefault());
   }
 
-  private boolean mayUpload() {
-    return settings
-        .pluginUpload()
-        .orElseGet(() -> shell.service(Plugins.class).trust().equals("signed"));
+  private boolean mayUploadByDefault() {
+    return require(pluginService).trust().equals("signed");
   }
 
   /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
-  Object run(Actor operator, String action, JsonNode body) {
+  Object run(Actor operator, String action, JsonNode body, AdminSettings settings) {
     String id = body.path("upload").asText();
     return switch (action) {
-      case "upload" -> beginUpload(body.path("name").asText(), body.path("size").asLong());
-      case "inspect" -> withUpload(id, jar -> inspect(operator, jar));
-      case "install", "update" -> withUpload(id, jar -> apply(operator, action, jar, body));
+      case "upload" ->
+          beginUpload(body.path("name").asText(), body.path("size").asLong(), settings);
+      case "inspect" -> withUpload(id, settings, jar -> inspect(operator, jar));
+      case "install", "update" ->
+          withUpload(id, settings, jar -> apply(operator, action, jar, body));
       case "start", "stop", "uninstall" -> command(operator, action, name(body), body);
       case "lift" -> command(operator, "quarantine", "--lift=" + name(body), body);
       default -> throw HttpException.notFound();
     };
   }
 
-  private synchronized Object beginUpload(String name, long size) {
-    requireUploads();
-    upload = new JarUpload(shell.context().getDataFile("upload").toPath(), name, size);
+  private synchronized Object beginUpload(String name, long size, AdminSettings settings) {
+    requireUploads(settings);
+    upload = new JarUpload(context.getDataFile("upload").toPath(), name, size);
     return Map.of("upload", upload.id());
   }
 
   /** Adds a part to an upload. The caller closes the stream. */
-  Object append(String id, InputStream part) {
+  Object append(String id, InputStream part, AdminSettings settings) {
     return withUpload(
         id,
+        settings,
         jar -> {
           jar.append(part);
           return Map.of();
@@ -88,8 +107,9 @@ final class PluginApi {
   }
 
   /** Uses the current upload, and deletes it after any failure. */
-  private synchronized Object withUpload(String id, Function<JarUpload, Object> action) {
-    requireUploads();
+  private synchronized Object withUpload(
+      String id, AdminSettings settings, Function<JarUpload, Object> action) {
+    requireUploads(settings);
     if (upload == null || !upload.id().equals(id)) {
       throw new HttpException(
           409, "This upload has ended, or another replaced it. Upload the jar again.");
@@ -107,8 +127,8 @@ final class PluginApi {
     upload = null;
   }
 
-  private void requireUploads() {
-    if (!mayUpload()) {
+  private void requireUploads(AdminSettings settings) {
+    if (!settings.pluginUpload().orElseGet(this::mayUploadByDefault)) {
       throw new HttpException(
           403, "Uploads are off. See pluginUpload in etc/" + AdminSettings.PID + ".cfg.");
     }
@@ -120,7 +140,7 @@ final class PluginApi {
         operator,
         "upload",
         file.getFileName() + " sha256=" + jar.sha256(),
-        () -> new Inspected(shell.service(Plugins.class).inspect(file), jar.sha256()));
+        () -> new Inspected(require(pluginService).inspect(file), jar.sha256()));
   }
 
   private Object apply(Actor operator, String action, JarUpload jar, JsonNode body) {

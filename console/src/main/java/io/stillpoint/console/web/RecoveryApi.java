@@ -1,5 +1,7 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Shell;
@@ -13,8 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +27,13 @@ import org.slf4j.LoggerFactory;
  * Performs the actions on backups and jobs. Those that start or cancel a job run the shell's
  * commands, and so share their validation and their audit. Thread-safe.
  */
-final class RecoveryApi {
+@Component(service = RecoveryApi.class)
+public final class RecoveryApi {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryApi.class);
 
-  private final Shell shell;
+  @Reference volatile Optional<Backups> backupService;
+  @Reference Shell shell;
+
   private final Map<String, Verification> verifications = new ConcurrentHashMap<>();
   private final Semaphore verifier = new Semaphore(1);
 
@@ -35,10 +43,6 @@ final class RecoveryApi {
    * @param state {@code VERIFYING}, {@code INTACT} or {@code FAILED}
    */
   record Verification(String state, Progress progress, String problem) {}
-
-  RecoveryApi(Shell shell) {
-    this.shell = shell;
-  }
 
   /** Returns the verifications by backup ID. */
   Map<String, Verification> verifications() {
@@ -80,7 +84,7 @@ final class RecoveryApi {
 
   /** Verifies in the background, because reading a large backup outlasts a request. */
   private Object startVerification(Actor operator, String id) {
-    Backups backups = shell.service(Backups.class);
+    Backups backups = require(backupService);
     try {
       if (backups.list().stream().noneMatch(backup -> backup.id().equals(id))) {
         throw new AdminException("There is no backup with the ID " + id + ".");

@@ -1,15 +1,10 @@
 package io.stillpoint.console.web;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.health.CheckResult;
 import io.stillpoint.console.health.HealthMonitor;
-import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.metrics.PrometheusFormat;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Items;
-import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
@@ -24,32 +19,31 @@ import org.slf4j.LoggerFactory;
 final class Router implements AdminServer.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
   private static final String API = "/api/";
-  private static final String SWAPS = "/api/swaps/";
-  private static final String PLUGINS = "/api/plugins/";
-  private static final String UPLOAD_PARTS = "/api/plugins/upload/";
-  private static final String RECOVERY = "/api/recovery/";
   private static final int MAX_AUDITED_PATH = 64;
 
-  private final Shell shell;
+  private final MonitoringApi monitoring;
+  private final StatusApi status;
+  private final ActionApi actions;
+  private final AdminSettings settings;
   private final Sessions sessions;
   private final AccessPolicy access;
-  private final PluginApi plugins;
-  private final RecoveryApi recovery;
-  private final StatusApi status;
-  private final boolean itemExplorer;
 
   record Viewer(Optional<String> user, boolean mayRead, boolean itemExplorer) {}
 
   record HealthReport(String status, List<CheckResult> checks) {}
 
-  Router(Shell shell, AdminSettings settings, Sessions sessions) {
-    this.shell = shell;
+  Router(
+      MonitoringApi monitoring,
+      StatusApi status,
+      ActionApi actions,
+      AdminSettings settings,
+      Sessions sessions) {
+    this.monitoring = monitoring;
+    this.status = status;
+    this.actions = actions;
+    this.settings = settings;
     this.sessions = sessions;
     access = new AccessPolicy(settings, sessions);
-    plugins = new PluginApi(shell, settings);
-    recovery = new RecoveryApi(shell);
-    status = new StatusApi(shell, plugins, recovery);
-    itemExplorer = settings.itemExplorer();
   }
 
   @Override
@@ -114,7 +108,7 @@ final class Router implements AdminServer.Handler {
   }
 
   private void sendHealth(WebExchange exchange, String tag) throws IOException {
-    List<CheckResult> results = shell.service(HealthMonitor.class).checkTagged(tag);
+    List<CheckResult> results = monitoring.checkHealth(tag);
     boolean up = results.stream().noneMatch(result -> result.status() == CheckResult.Status.FAILED);
     if (access.user(exchange).isEmpty()) {
       // Load balancers pass the body on, and the details name hosts, schemas and paths.
@@ -128,11 +122,7 @@ final class Router implements AdminServer.Handler {
 
   private void sendMetrics(WebExchange exchange) throws IOException {
     access.requireScraper(exchange);
-    RequestStatistics requests = shell.findService(RequestStatistics.class).orElse(null);
-    exchange.send(
-        200,
-        PrometheusFormat.CONTENT_TYPE,
-        PrometheusFormat.write(requests, shell.service(MetricsCollector.class).collectAll()));
+    exchange.send(200, PrometheusFormat.CONTENT_TYPE, monitoring.scrape());
   }
 
   private void getConsole(WebExchange exchange) throws IOException {
@@ -140,10 +130,11 @@ final class Router implements AdminServer.Handler {
     String path = exchange.path();
     if (path.equals("/api/session")) {
       exchange.sendJson(
-          200, new Viewer(access.user(exchange), access.mayRead(exchange), itemExplorer));
+          200,
+          new Viewer(access.user(exchange), access.mayRead(exchange), settings.itemExplorer()));
     } else if (path.startsWith(API)) {
       access.requireReader(exchange);
-      exchange.sendJson(200, status.read(path.substring(API.length())));
+      exchange.sendJson(200, status.read(path.substring(API.length()), settings));
     } else {
       Assets.send(exchange);
     }
@@ -161,48 +152,9 @@ final class Router implements AdminServer.Handler {
       sessions.signOut(exchange.bearerToken());
       new AuditEvent(operator, "sign-out", "", Result.DONE).record();
       exchange.sendJson(200, Map.of());
-    } else if (path.startsWith(SWAPS)) {
-      exchange.sendJson(
-          200,
-          new SwapRequest(shell, exchange.readJson(), operator)
-              .run(path.substring(SWAPS.length())));
-    } else if (path.startsWith(UPLOAD_PARTS)) {
-      exchange.sendJson(
-          200, plugins.append(path.substring(UPLOAD_PARTS.length()), exchange.binaryBody()));
-    } else if (path.startsWith(PLUGINS)) {
-      exchange.sendJson(
-          200, plugins.run(operator, path.substring(PLUGINS.length()), exchange.readJson()));
-    } else if (path.startsWith(RECOVERY)) {
-      exchange.sendJson(
-          200, recovery.run(operator, path.substring(RECOVERY.length()), exchange.readJson()));
-    } else if (path.equals("/api/items")) {
-      exchange.sendJsonText(200, selectItems(operator, exchange.readJson()));
-    } else if (path.equals("/api/poller/wake")) {
-      exchange.sendJson(200, Map.of("output", shell.executeAs(operator, "poller:wake")));
     } else {
-      throw HttpException.notFound();
+      actions.perform(operator, exchange, settings);
     }
-  }
-
-  private String selectItems(Actor operator, JsonNode body) {
-    if (!itemExplorer) {
-      throw new HttpException(
-          403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");
-    }
-    String account = body.path("account").asText();
-    if (!account.matches("\\d{12}")) {
-      throw new HttpException(400, "An account ID has 12 digits.");
-    }
-    return shell
-        .service(Items.class)
-        .select(
-            new Items.Query(
-                operator.user(),
-                operator.address(),
-                account,
-                body.path("statement").asText(),
-                body.path("limit").asInt(),
-                body.path("nextToken").textValue()));
   }
 
   private void signIn(WebExchange exchange) throws IOException {

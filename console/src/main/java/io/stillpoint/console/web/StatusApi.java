@@ -1,9 +1,10 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.require;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.console.backend.Instances;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.output.Json;
@@ -36,12 +37,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Provides the data that the web console polls. Each resource is read separately, so one failure
  * spoils one panel. Thread-safe.
  */
-final class StatusApi {
+@Component(service = StatusApi.class)
+public final class StatusApi {
   private static final Set<String> RESOURCES =
       Set.of(
           "requests",
@@ -52,7 +56,6 @@ final class StatusApi {
           "poller",
           "health",
           "metrics",
-          "plugins",
           "servers",
           "migrations",
           "archives");
@@ -69,9 +72,22 @@ final class StatusApi {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final Shell shell;
-  private final PluginApi plugins;
-  private final RecoveryApi recovery;
+  @Reference volatile Optional<Tables> tableService;
+  @Reference volatile Optional<RequestStatistics> statisticsService;
+  @Reference volatile Optional<DisasterRecovery> disasterRecoveryService;
+  @Reference volatile Optional<TableVerifier> verifierService;
+  @Reference volatile Optional<Backups> backupService;
+  @Reference volatile Optional<Swaps> swapService;
+  @Reference volatile Optional<Jobs> jobService;
+  @Reference volatile Optional<Poller> pollerService;
+  @Reference volatile Optional<Servers> serverService;
+  @Reference volatile Optional<Migrations> migrationService;
+  @Reference volatile Optional<HealthMonitor> healthService;
+  @Reference volatile Optional<MetricsCollector> metricsService;
+  @Reference Instances instances;
+  @Reference PluginApi plugins;
+  @Reference RecoveryApi recovery;
+
   private final Map<String, Probe<Object>> probes = new ConcurrentHashMap<>();
 
   /** Cumulative counts, from which the page computes rates and percentiles. */
@@ -89,14 +105,8 @@ final class StatusApi {
   /** Leaves out the findings, which name item keys: reading may need no sign-in. */
   record Verified(String scope, Instant time, long items, long mismatches, long repaired) {}
 
-  StatusApi(Shell shell, PluginApi plugins, RecoveryApi recovery) {
-    this.recovery = recovery;
-    this.plugins = plugins;
-    this.shell = shell;
-  }
-
   /** Returns a resource as a value for {@code Json}, or throws {@link AdminException}. */
-  Object read(String resource) {
+  Object read(String resource, AdminSettings settings) {
     Matcher ofTable = OF_TABLE.matcher(resource);
     if (ofTable.matches()) {
       // Clients choose these names, so their probes must not accumulate.
@@ -107,6 +117,9 @@ final class StatusApi {
     if (resource.startsWith(BACKUP_SEARCH)) {
       return searchBackups(resource.substring(BACKUP_SEARCH.length()).toLowerCase(Locale.ROOT));
     }
+    if (resource.equals("plugins")) {
+      return probe(resource, plugins::status).under(settings);
+    }
     if (!RESOURCES.contains(resource)) {
       throw HttpException.notFound();
     }
@@ -116,17 +129,17 @@ final class StatusApi {
   private Object readOfTable(String kind, String account, String name) {
     return switch (kind) {
       case "table" -> {
-        Tables tables = shell.service(Tables.class);
+        Tables tables = require(tableService);
         yield new Table(
             tables.settings(account, name),
             Json.read(tables.describeJson(account, name)).path("Table"),
-            shell.service(RequestStatistics.class).usage().tables().stream()
+            require(statisticsService).usage().tables().stream()
                 .filter(row -> row.account().equals(account) && row.name().equals(name))
                 .findAny());
       }
-      case "archives" -> shell.service(DisasterRecovery.class).archives(account, name);
+      case "archives" -> require(disasterRecoveryService).archives(account, name);
       default ->
-          probe("verifications", () -> shell.service(TableVerifier.class).list()).stream()
+          probe("verifications", () -> require(verifierService).list()).stream()
               .filter(last -> last.account().equals(account) && last.table().equals(name))
               .map(
                   last ->
@@ -143,7 +156,7 @@ final class StatusApi {
   /** Finds the backups whose ACCOUNT:TABLE:NAME contains a lower-case text. */
   private BackupPage searchBackups(String text) {
     List<BackupSummary> matches =
-        probe("backups", () -> shell.service(Backups.class).list()).stream()
+        probe("backups", () -> require(backupService).list()).stream()
             .filter(
                 backup ->
                     String.join(":", backup.account(), backup.table(), backup.name())
@@ -171,21 +184,18 @@ final class StatusApi {
           new Requests(
               System.currentTimeMillis(),
               RequestStatistics.BUCKET_BOUNDS,
-              shell.service(RequestStatistics.class).counts());
+              require(statisticsService).counts());
       case "backends" ->
-          Instances.list(shell).stream()
-              .map(row -> new Instance(row, Instances.describe(shell, row)))
-              .toList();
-      case "tables" -> shell.service(Tables.class).list();
-      case "swaps" -> shell.service(Swaps.class).list();
-      case "jobs" -> shell.service(Jobs.class).list();
-      case "poller" -> shell.service(Poller.class).status();
-      case "servers" -> KnownServers.read(shell.service(Servers.class));
-      case "migrations" -> shell.service(Migrations.class).list();
-      case "archives" -> shell.service(DisasterRecovery.class).archivedTables();
-      case "plugins" -> plugins.status();
-      case "health" -> shell.service(HealthMonitor.class).recentResults();
-      case "metrics" -> shell.service(MetricsCollector.class).collectContributed();
+          instances.list().stream().map(row -> new Instance(row, instances.describe(row))).toList();
+      case "tables" -> require(tableService).list();
+      case "swaps" -> require(swapService).list();
+      case "jobs" -> require(jobService).list();
+      case "poller" -> require(pollerService).status();
+      case "servers" -> KnownServers.read(require(serverService));
+      case "migrations" -> require(migrationService).list();
+      case "archives" -> require(disasterRecoveryService).archivedTables();
+      case "health" -> require(healthService).recentResults();
+      case "metrics" -> require(metricsService).collectContributed();
       default -> throw new IllegalArgumentException(resource);
     };
   }

@@ -2,12 +2,13 @@ package io.stillpoint.console.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AuditLog;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.swap.BatchLimitWarning;
+import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.support.audit.Actor;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
  * command.
  */
 final class SwapRequest {
-  private final Shell shell;
   private final Actor operator;
   private final String account;
   private final List<String> tables;
@@ -29,8 +29,7 @@ final class SwapRequest {
    * Reads {@code account} and {@code tables} from the body, and for a new swap {@code target} and
    * {@code allowVolatile}.
    */
-  SwapRequest(Shell shell, JsonNode body, Actor operator) {
-    this.shell = shell;
+  SwapRequest(JsonNode body, Actor operator) {
     this.operator = operator;
     account = body.path("account").asText();
     tables = body.path("tables").valueStream().map(JsonNode::asText).distinct().toList();
@@ -44,11 +43,11 @@ final class SwapRequest {
     }
   }
 
-  Object run(String action) {
-    Swaps swaps = shell.service(Swaps.class);
+  Object run(String action, Swaps swaps, Optional<Backends> backends) {
     String destination = " --to " + target + (allowVolatile ? " --volatile" : "");
     return switch (action) {
-      case "dry-run" -> audit("backend:swap", destination + " --dry-run", () -> dryRun(swaps));
+      case "dry-run" ->
+          audit("backend:swap", destination + " --dry-run", () -> dryRun(swaps, backends));
       case "start" ->
           audit(
               "backend:swap",
@@ -61,10 +60,10 @@ final class SwapRequest {
     };
   }
 
-  private DryRun dryRun(Swaps swaps) {
+  private DryRun dryRun(Swaps swaps, Optional<Backends> backends) {
     List<SwapPlan> plans = swaps.plan(account, tables, target, allowVolatile);
     return new DryRun(
-        plans, BatchLimitWarning.list(shell, plans.stream().map(SwapPlan::source), target));
+        plans, BatchLimitWarning.list(backends, plans.stream().map(SwapPlan::source), target));
   }
 
   private Object audit(String command, String options, Supplier<Object> work) {

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
-import java.util.List;
+import io.stillpoint.engine.admin.DisasterRecovery;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
@@ -22,19 +24,20 @@ class StatusApiTest {
   void sharesOneReadOfArchivesThatHangs() throws Exception {
     Semaphore reads = new Semaphore(0);
     CompletableFuture<Object> hanging = new CompletableFuture<>();
-    Shell shell =
-        new Shell(
-            List.of(),
-            null,
-            type -> {
-              reads.release();
-              return hanging.join();
-            });
-    StatusApi status = new StatusApi(shell, null, null);
+    InvocationHandler hang =
+        (proxy, method, arguments) -> {
+          reads.release();
+          return hanging.join();
+        };
+    Class<DisasterRecovery> type = DisasterRecovery.class;
+    StatusApi status = new StatusApi();
+    status.disasterRecoveryService =
+        Optional.of(
+            type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, hang)));
     for (int i = 0; i < 3; i++) {
       // Ends the wait, as its timeout would.
       Thread.currentThread().interrupt();
-      assertThrows(AdminException.class, () -> status.read("archives:000000000000:Music"));
+      assertThrows(AdminException.class, () -> status.read("archives:000000000000:Music", null));
       assertTrue(Thread.interrupted());
     }
     reads.acquire();

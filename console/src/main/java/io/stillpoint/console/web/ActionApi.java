@@ -1,0 +1,76 @@
+package io.stillpoint.console.web;
+
+import static io.stillpoint.console.command.Services.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.console.command.Shell;
+import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.engine.admin.Items;
+import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.support.audit.Actor;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Performs the actions of a signed-in operator. Thread-safe. */
+@Component(service = ActionApi.class)
+public final class ActionApi {
+  private static final String SWAPS = "/api/swaps/";
+  private static final String PLUGINS = "/api/plugins/";
+  private static final String UPLOAD_PARTS = "/api/plugins/upload/";
+  private static final String RECOVERY = "/api/recovery/";
+
+  @Reference volatile Optional<Swaps> swapService;
+  @Reference volatile Optional<Backends> backendService;
+  @Reference volatile Optional<Items> itemService;
+  @Reference Shell shell;
+  @Reference PluginApi plugins;
+  @Reference RecoveryApi recovery;
+
+  /** Performs the action that the path of a POST request names, and sets the response. */
+  void perform(Actor operator, WebExchange exchange, AdminSettings settings) throws IOException {
+    String path = exchange.path();
+    if (path.startsWith(SWAPS)) {
+      SwapRequest request = new SwapRequest(exchange.readJson(), operator);
+      String action = path.substring(SWAPS.length());
+      exchange.sendJson(200, request.run(action, require(swapService), backendService));
+    } else if (path.startsWith(UPLOAD_PARTS)) {
+      String upload = path.substring(UPLOAD_PARTS.length());
+      exchange.sendJson(200, plugins.append(upload, exchange.binaryBody(), settings));
+    } else if (path.startsWith(PLUGINS)) {
+      String action = path.substring(PLUGINS.length());
+      exchange.sendJson(200, plugins.run(operator, action, exchange.readJson(), settings));
+    } else if (path.startsWith(RECOVERY)) {
+      String action = path.substring(RECOVERY.length());
+      exchange.sendJson(200, recovery.run(operator, action, exchange.readJson()));
+    } else if (path.equals("/api/items")) {
+      exchange.sendJsonText(200, selectItems(operator, exchange.readJson(), settings));
+    } else if (path.equals("/api/poller/wake")) {
+      exchange.sendJson(200, Map.of("output", shell.executeAs(operator, "poller:wake")));
+    } else {
+      throw HttpException.notFound();
+    }
+  }
+
+  private String selectItems(Actor operator, JsonNode body, AdminSettings settings) {
+    if (!settings.itemExplorer()) {
+      throw new HttpException(
+          403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");
+    }
+    String account = body.path("account").asText();
+    if (!account.matches("\\d{12}")) {
+      throw new HttpException(400, "An account ID has 12 digits.");
+    }
+    return require(itemService)
+        .select(
+            new Items.Query(
+                operator.user(),
+                operator.address(),
+                account,
+                body.path("statement").asText(),
+                body.path("limit").asInt(),
+                body.path("nextToken").textValue()));
+  }
+}
