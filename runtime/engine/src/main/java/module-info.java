@@ -21,8 +21,10 @@ module io.stillpoint.engine {
   requires static org.osgi.service.component.annotations;
   requires static org.osgi.service.metatype.annotations;
 
+  exports io.stillpoint.backup.admin;
+  exports io.stillpoint.backup.store;
   exports io.stillpoint.engine.admin;
-  exports io.stillpoint.engine.backup.store;
-  exports io.stillpoint.engine.migration.client;
   exports io.stillpoint.engine.request;
+  exports io.stillpoint.migration.admin;
+  exports io.stillpoint.migration.client;
 }

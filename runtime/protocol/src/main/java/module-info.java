@@ -9,6 +9,7 @@ module io.stillpoint.protocol {
 
   exports io.stillpoint.protocol.error;
   exports io.stillpoint.protocol.expression;
+  exports io.stillpoint.protocol.gzip;
   exports io.stillpoint.protocol.json;
   exports io.stillpoint.protocol.memory;
   exports io.stillpoint.protocol.model;

@@ -2,12 +2,12 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
-import io.stillpoint.engine.admin.DisasterRecovery;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

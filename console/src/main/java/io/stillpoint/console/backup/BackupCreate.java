@@ -2,10 +2,10 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;

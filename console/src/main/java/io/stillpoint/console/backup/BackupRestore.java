@@ -2,10 +2,10 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.engine.admin.DisasterRecovery;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -2,11 +2,11 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
-import io.stillpoint.engine.admin.Backups;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;

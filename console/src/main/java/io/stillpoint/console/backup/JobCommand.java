@@ -2,12 +2,12 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
-import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import java.util.Optional;

@@ -2,16 +2,16 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.DisasterRecovery.Action;
+import io.stillpoint.backup.admin.DisasterRecovery.KeyStep;
+import io.stillpoint.backup.admin.DisasterRecovery.Plan;
+import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
-import io.stillpoint.engine.admin.DisasterRecovery;
-import io.stillpoint.engine.admin.DisasterRecovery.Action;
-import io.stillpoint.engine.admin.DisasterRecovery.KeyStep;
-import io.stillpoint.engine.admin.DisasterRecovery.Plan;
-import io.stillpoint.engine.admin.DisasterRecovery.TableStep;
 import io.stillpoint.engine.admin.JobSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.engine.admin.Backups;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

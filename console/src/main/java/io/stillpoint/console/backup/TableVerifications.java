@@ -2,13 +2,13 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
-import io.stillpoint.engine.admin.TableVerifier;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;

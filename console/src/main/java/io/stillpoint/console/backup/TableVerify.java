@@ -2,12 +2,12 @@ package io.stillpoint.console.backup;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.TableVerifier;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;

@@ -2,9 +2,9 @@ package io.stillpoint.console.command;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
-import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Snapshots;

@@ -4,9 +4,9 @@ import static org.apache.felix.hc.api.Result.Status.CRITICAL;
 import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
-import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.support.config.InstanceSettings;

@@ -2,7 +2,7 @@ package io.stillpoint.console.migration;
 
 import static io.stillpoint.console.command.Services.require;
 
-import io.stillpoint.engine.admin.Migrations;
+import io.stillpoint.migration.admin.Migrations;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Reference;

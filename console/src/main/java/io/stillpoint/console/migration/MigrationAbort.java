@@ -5,7 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
-import io.stillpoint.engine.admin.Migrations;
+import io.stillpoint.migration.admin.Migrations;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;

@@ -2,7 +2,7 @@ package io.stillpoint.console.migration;
 
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.engine.admin.Migrations;
+import io.stillpoint.migration.admin.Migrations;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;

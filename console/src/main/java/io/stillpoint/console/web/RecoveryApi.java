@@ -3,10 +3,10 @@ package io.stillpoint.console.web;
 import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Backups;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent.Result;

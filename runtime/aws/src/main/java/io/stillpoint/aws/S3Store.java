@@ -1,8 +1,8 @@
 package io.stillpoint.aws;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.backup.store.BackupException;
-import io.stillpoint.engine.backup.store.BackupStore;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

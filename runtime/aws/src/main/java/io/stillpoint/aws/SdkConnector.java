@@ -1,8 +1,8 @@
 package io.stillpoint.aws;
 
-import io.stillpoint.engine.backup.store.BackupException;
-import io.stillpoint.engine.backup.store.BackupStore;
-import io.stillpoint.engine.backup.store.S3Connector;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.S3Connector;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

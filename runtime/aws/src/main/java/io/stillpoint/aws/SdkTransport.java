@@ -1,7 +1,7 @@
 package io.stillpoint.aws;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.migration.client.DynamoDbTransport;
+import io.stillpoint.migration.client.DynamoDbTransport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

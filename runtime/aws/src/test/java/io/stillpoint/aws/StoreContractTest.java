@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.backup.store.BackupException;
-import io.stillpoint.engine.backup.store.BackupStore;
-import io.stillpoint.engine.backup.store.BackupStore.StoredObject;
-import io.stillpoint.engine.backup.store.DirectoryStore;
-import io.stillpoint.engine.backup.store.S3Connector.Address;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.BackupStore.StoredObject;
+import io.stillpoint.backup.store.DirectoryStore;
+import io.stillpoint.backup.store.S3Connector.Address;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

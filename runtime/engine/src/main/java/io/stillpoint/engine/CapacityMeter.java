@@ -2,12 +2,12 @@ package io.stillpoint.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.stillpoint.engine.admin.usage.UsageTracker;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits;
 import io.stillpoint.engine.dynamodb.capacity.CapacityUnits.Access;
 import io.stillpoint.engine.dynamodb.capacity.WriteCapacity;
 import io.stillpoint.engine.dynamodb.quota.Quotas;
+import io.stillpoint.engine.dynamodb.usage.UsageTracker;
 import io.stillpoint.engine.item.read.ItemPage;
 import io.stillpoint.engine.item.read.ReadMeter;
 import io.stillpoint.engine.item.write.ItemAction;

@@ -2,9 +2,9 @@ package io.stillpoint.engine;
 
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
-import io.stillpoint.engine.admin.usage.UsageTracker;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.dispatch.RequestListener;
+import io.stillpoint.engine.dynamodb.usage.UsageTracker;
 import io.stillpoint.engine.request.ApiOperation;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.protocol.error.ErrorType;

@@ -81,7 +81,7 @@ public abstract class CrossBackendTests {
       assertTrue(Files.readString(manifest).contains(consistency), source);
       List<?> listed =
           (List<?>)
-              ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Backups").call("list");
+              ServiceHandle.of(server.context(), "io.stillpoint.backup.admin.Backups").call("list");
       assertTrue(listed.get(listed.size() - 1).toString().contains(consistency), source);
 
       String next = INSTANCES.get((INSTANCES.indexOf(source) + 1) % INSTANCES.size());

@@ -56,6 +56,7 @@ public enum MutantModule {
         switch (parts[0]) {
           case "api" -> "api-bundle" + MAIN + file;
           case "support" -> "runtime/backend-support" + MAIN + file;
+          case "backup", "migration" -> "runtime/engine" + MAIN + file;
           case "hooks" -> "itests/tck/src/test/java/io/stillpoint/tck/" + name + "/" + parts[1];
           default -> folder + MAIN + name + "/" + file;
         });
@@ -79,7 +80,8 @@ public enum MutantModule {
   /** Returns whether a class belongs to this module or to its TCK tests. */
   boolean contains(String className) {
     return className.startsWith("io.stillpoint." + name + ".")
-        || className.startsWith("io.stillpoint.tck." + name + ".");
+        || className.startsWith("io.stillpoint.tck." + name + ".")
+        || (this == ENGINE && className.matches("io\\.stillpoint\\.(backup|migration)\\..*"));
   }
 
   /** Qualifies a test class name with this module's TCK package, unless it has a package. */

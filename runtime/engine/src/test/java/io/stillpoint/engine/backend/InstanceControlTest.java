@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.InstanceControl;
-import io.stillpoint.engine.admin.impl.DirectoryInstanceControl;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import java.lang.reflect.Proxy;

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mutants that let a backup or restore succeed with the wrong data. */
 final class BackupMutants {
-  private static final String TESTS = "io.stillpoint.engine.backup.";
+  private static final String TESTS = "io.stillpoint.backup.";
 
   private BackupMutants() {}
 
@@ -23,7 +23,7 @@ final class BackupMutants {
                 "completes a backup whose snapshot ended early",
                 TESTS + "TruncatedSnapshotTest#failsBackup",
                 "BKP-3/state")
-            .edit("backup/snapshot/SnapshotSource.java", ".checking(sample)", ""),
+            .edit("snapshot/SnapshotSource.java", ".checking(sample)", ""),
         Mutant.ofEngine(
                 "loads a backup before verifying it",
                 TESTS + "DamagedBackupTest#rejectsDamagedDataFiles",
@@ -38,12 +38,12 @@ final class BackupMutants {
                 "recovers a key that another deployment has revoked",
                 TESTS + "DisasterRecoveryTest#restoresKeysExceptRevokedOnes",
                 "BKP-8/revoked")
-            .edit("admin/impl/SourceSelector.java", "revoked.addAll(each.revoked());", ""),
+            .edit("backup/recovery/SourceSelector.java", "revoked.addAll(each.revoked());", ""),
         Mutant.ofEngine(
                 "recovers deleted tables",
                 TESTS + "DisasterRecoveryTest#restoresLatestStateOfEachTable",
                 "BKP-8/plan")
-            .edit("admin/impl/SourceSelector.java", "position.follows(state)", "true"),
+            .edit("backup/recovery/SourceSelector.java", "position.follows(state)", "true"),
         Mutant.ofEngine(
                 "restores from the archive of a stray database",
                 TESTS + "LatestDataTest#leavesArchiveOfStrayDumpOnceRightDatabaseIsBack",

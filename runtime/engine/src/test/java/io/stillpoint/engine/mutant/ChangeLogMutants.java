@@ -6,7 +6,7 @@ import java.util.List;
 /** Mutants that lose, repeat or reorder change records. */
 final class ChangeLogMutants {
   private static final String LOG = "io.stillpoint.engine.dynamodb.dispatch.ChangeLogTest#";
-  private static final String ARCHIVE = "io.stillpoint.engine.backup.continuous.ArchiverTest#";
+  private static final String ARCHIVE = "io.stillpoint.backup.continuous.ArchiverTest#";
 
   private ChangeLogMutants() {}
 
@@ -22,7 +22,7 @@ final class ChangeLogMutants {
                 "latest = WriteTimes.of(Instant.now());"),
         Mutant.ofEngine(
                 "drops a table before its stream is saved",
-                "io.stillpoint.engine.backup.DeletedStreamTest#staysReadableDuringDeletionAndAcrossRestart",
+                "io.stillpoint.backup.DeletedStreamTest#staysReadableDuringDeletionAndAcrossRestart",
                 "DDB-6/deleted-stream")
             .edit(
                 "table/lifecycle/TableDeletion.java",
@@ -38,7 +38,7 @@ final class ChangeLogMutants {
                 "true"),
         Mutant.ofEngine(
                 "reuses sequence numbers after a rollback",
-                "io.stillpoint.engine.backup.StreamResumeTest#neverReusesNumbersOrSkipsWritesAfterRollback",
+                "io.stillpoint.backup.StreamResumeTest#neverReusesNumbersOrSkipsWritesAfterRollback",
                 "DDB-6/reused")
             .edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE"),
         Mutant.ofEngine(

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mutants that let the copy of a migration differ from its source unnoticed. */
 final class MigrationMutants {
-  private static final String TEST = "io.stillpoint.engine.migration.MigrationTest#";
+  private static final String TEST = "io.stillpoint.migration.MigrationTest#";
 
   private MigrationMutants() {}
 

@@ -21,8 +21,8 @@ final class StatementMutants {
                 "count() > 0"),
         Mutant.ofEngine(
                 "the item explorer passes on writes",
-                "io.stillpoint.engine.admin.impl.ItemAdminTest#passesOnlySelectsAndWithReadOnlyRole",
+                "io.stillpoint.engine.dynamodb.partiql.ItemAdminTest#passesOnlySelectsAndWithReadOnlyRole",
                 "OPS-14/read-only")
-            .edit("admin/impl/ItemAdmin.java", "!statement.isSelect()", "false"));
+            .edit("dynamodb/partiql/ItemAdmin.java", "!statement.isSelect()", "false"));
   }
 }

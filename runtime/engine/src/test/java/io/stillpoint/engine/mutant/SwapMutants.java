@@ -29,7 +29,7 @@ final class SwapMutants {
                 TEST + "keepsOldCopyUntilNewOneIsKnownToBeDurable",
                 "RT-5/durable")
             .edit(
-                "admin/impl/SwapAdmin.java",
+                "table/swap/SwapAdmin.java",
                 "context.flush(instance).unconfirmed()",
                 "instance.isEmpty()"),
         Mutant.ofEngine(
@@ -99,9 +99,9 @@ final class SwapMutants {
                 "exports the registered copy instead of the serving copy",
                 TEST + "exportReadsServingCopy",
                 "RT-5/export")
-            .edit("backup/snapshot/SnapshotSource.java", "swap == null || swap.serves()", "true")
+            .edit("snapshot/SnapshotSource.java", "swap == null || swap.serves()", "true")
             .edit(
-                "backup/snapshot/SnapshotSource.java",
+                "snapshot/SnapshotSource.java",
                 "String instance = copy.instance();",
                 "String instance = row.instance();"),
         Mutant.ofEngine(
@@ -109,7 +109,7 @@ final class SwapMutants {
                 TEST + "rejectsRecoveryFromIncompleteCopy",
                 "RT-5/incomplete-recovered")
             .edit(
-                "admin/impl/RecoveryAdmin.java",
+                "table/recovery/RecoveryAdmin.java",
                 "if (!copy.isComplete()) { throw",
                 "if (copy == null) { throw"),
         Mutant.ofEngine(
@@ -145,7 +145,7 @@ final class SwapMutants {
                 RECOVERY + "fallsBackToOldCopyOnlyWithConsent",
                 "RT-5/last-copy")
             .edit(
-                "admin/impl/RecoveryAdmin.java",
+                "table/recovery/RecoveryAdmin.java",
                 "!discardWrites && !table.isLossless(copy)",
                 "copy == null"),
         Mutant.ofEngine(

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.backup.files.StrictGzipInputStream;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.gzip.StrictGzipInputStream;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

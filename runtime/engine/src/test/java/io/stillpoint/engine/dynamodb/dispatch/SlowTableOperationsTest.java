@@ -10,7 +10,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.admin.impl.PollerAdmin;
+import io.stillpoint.engine.table.lifecycle.PollerAdmin;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;

@@ -1,0 +1,182 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.BackupReader;
+import io.stillpoint.backup.files.Digests;
+import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Indexes the backups of the configured store in the metadata store. The store is authoritative,
+ * and {@link #sync} rebuilds the index from it (BKP-5). Methods block. Thread-safe.
+ */
+public final class BackupCatalog {
+  private static final String COLLECTION = "backup";
+
+  /** The backup states of the DynamoDB API. */
+  public enum State {
+    CREATING,
+    AVAILABLE,
+    DELETED
+  }
+
+  /** A listed backup. The origin in its description is null while it is CREATING. */
+  public record Backup(BackupInfo info, State state) {}
+
+  /**
+   * The numbers of catalog entries that a sync changed, and one message for each unusable folder.
+   */
+  public record SyncResult(int added, int removed, List<String> problems) {}
+
+  private record Decoded(String key, long revision, BackupInfo info) {}
+
+  /** By row key. Decoding dominates a listing, which metrics and the console repeat often. */
+  private final Map<String, Decoded> decoded = new ConcurrentHashMap<>();
+
+  private final Metadata metadata;
+  private final JobRecords jobs;
+  private final BackupStores stores;
+
+  BackupCatalog(NameRegistry registry, BackupStores stores) {
+    metadata = new Metadata(registry);
+    jobs = new JobRecords(registry);
+    this.stores = stores;
+  }
+
+  /**
+   * Each store has its own keys, so the catalog never offers a backup from a store that was
+   * configured earlier.
+   */
+  private static String key(String location, String folder) {
+    return Digests.sha256(Bytes.utf8(location)).substring(0, 16) + "/" + folder;
+  }
+
+  void add(String location, BackupInfo info) {
+    metadata.add(
+        COLLECTION,
+        key(location, info.folder()),
+        info.write(new JsonWriter().object()).endObject().toBytes());
+  }
+
+  void remove(String location, String folder) {
+    metadata.delete(COLLECTION, key(location, folder));
+  }
+
+  private List<BackupInfo> rows(String location, String prefix) {
+    List<Decoded> rows = metadata.list(COLLECTION, key(location, prefix), this::decode);
+    if (prefix.equals(BackupInfo.ROOT)) {
+      decoded.keySet().retainAll(rows.stream().map(Decoded::key).collect(Collectors.toSet()));
+    }
+    return rows.stream().map(Decoded::info).toList();
+  }
+
+  private Decoded decode(VersionedRow row) {
+    return decoded.compute(
+        row.key(),
+        (key, known) ->
+            known != null && known.revision() == row.revision()
+                ? known
+                : new Decoded(key, row.revision(), BackupInfo.read(JsonFields.parse(row.value()))));
+  }
+
+  /** Returns the backups of all accounts, oldest first. */
+  public List<Backup> list() {
+    return listBelow(BackupInfo.ROOT);
+  }
+
+  /** Returns the backups of one account, oldest first. */
+  public List<Backup> list(String account) {
+    return listBelow(BackupInfo.ROOT + account + "/");
+  }
+
+  public Optional<Backup> find(String account, String table, String id) {
+    return listBelow(BackupInfo.ROOT + account + "/" + table + "/").stream()
+        .filter(backup -> backup.info().id().equals(id))
+        .findAny();
+  }
+
+  private List<Backup> listBelow(String prefix) {
+    // Read the jobs first. A job that finishes in between has then changed the rows already.
+    List<BackupJob> active = changingJobs(prefix);
+    Map<String, Backup> backups = new HashMap<>();
+    rows(stores.settings().store().text(), prefix)
+        .forEach(info -> backups.put(info.folder(), new Backup(info, State.AVAILABLE)));
+    for (BackupJob job : active) {
+      if (job.kind() == BackupJob.Kind.BACKUP && job.status().state() == JobStatus.State.RUNNING) {
+        backups.put(job.folder(), creating(job));
+      } else {
+        backups.remove(job.folder());
+      }
+    }
+    return backups.values().stream()
+        .sorted(Comparator.comparing(backup -> backup.info().id()))
+        .toList();
+  }
+
+  private List<BackupJob> changingJobs(String prefix) {
+    return jobs.active(
+        job ->
+            (job.kind() == BackupJob.Kind.BACKUP || job.kind() == BackupJob.Kind.DELETE)
+                && job.requireFolder().startsWith(prefix));
+  }
+
+  /** Describes the backup that a job is writing. */
+  public static Backup creating(BackupJob job) {
+    return new Backup(job.describe(job.table(), null, 0, 0), State.CREATING);
+  }
+
+  /**
+   * Adds the store's complete backups to the catalog. Never changes the store.
+   *
+   * @param prune whether to remove the entries of backups whose manifests are gone
+   */
+  public SyncResult sync(boolean prune) {
+    String location = stores.settings().store().text();
+    BackupStore store = stores.store(location);
+    Set<String> known =
+        rows(location, BackupInfo.ROOT).stream()
+            .map(BackupInfo::folder)
+            .collect(Collectors.toSet());
+    List<String> folders = store.folders(BackupInfo.ROOT, 3);
+    List<String> toCheck = new ArrayList<>(prune ? known : Set.of());
+    List<String> problems = new ArrayList<>();
+    int added = 0;
+    for (String folder : folders) {
+      if (known.contains(folder) || !changingJobs(folder).isEmpty()) {
+        continue;
+      }
+      try {
+        add(location, BackupReader.of(store, folder).manifest().info());
+        added++;
+        // A deletion may have overtaken this addition.
+        toCheck.add(folder);
+      } catch (BackupException e) {
+        if (e.isRetryable()) {
+          throw e;
+        }
+        problems.add(e.getMessage());
+      }
+    }
+    List<String> gone =
+        toCheck.stream().filter(folder -> store.list(folder + Manifest.FILE).isEmpty()).toList();
+    gone.forEach(folder -> remove(location, folder));
+    return new SyncResult(added, gone.size(), problems);
+  }
+}

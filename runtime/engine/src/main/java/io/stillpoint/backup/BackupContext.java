@@ -1,0 +1,95 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceProperties;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.hook.StepListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The services that backup jobs use.
+ *
+ * @param checkpointInterval how long a restore or import loads between checkpoints
+ * @param onStep called after each step, so that tests can simulate a crash
+ */
+public record BackupContext(
+    BackendDirectory backends,
+    NameRegistry registry,
+    TableDirectory tables,
+    ControlPlane control,
+    SnapshotSource snapshots,
+    BackupStores stores,
+    RecordSigner signer,
+    Duration checkpointInterval,
+    StepListener<BackupStep> onStep) {
+  public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+
+  Instant now() {
+    return backends.clock().instant();
+  }
+
+  JobRecords jobs() {
+    return new JobRecords(registry);
+  }
+
+  BackupCatalog catalog() {
+    return new BackupCatalog(registry, stores);
+  }
+
+  /** Returns the bucket or backup store that a job names. */
+  BackupStore store(BackupJob job) {
+    String bucket = job.get(BackupJob.Parameter.BUCKET);
+    return bucket == null
+        ? stores.store(job.require(BackupJob.Parameter.STORE))
+        : stores.bucket(job.table().account(), bucket);
+  }
+
+  /** Like {@link #store}, but fails if the backup store belongs to a copy of this deployment. */
+  BackupStore writableStore(BackupJob job) {
+    BackupStore store = store(job);
+    if (job.get(BackupJob.Parameter.BUCKET) == null) {
+      new StoreOwner(registry).require(store);
+    }
+    return store;
+  }
+
+  /** Finds a table, unless it is being deleted or another table has taken its name. */
+  Optional<LocatedTable> locate(TableDefinition table) {
+    Deadline deadline = TableData.defaultDeadline();
+    return registry
+        .find(table.account(), table.name(), deadline)
+        .filter(row -> row.table().equals(table.id()))
+        .flatMap(row -> tables.locator().locate(row, deadline))
+        .filter(LocatedTable::isLive);
+  }
+
+  InstanceProperties properties(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      return lease.properties();
+    }
+  }
+
+  static TableInfo toInfo(LocatedTable table) {
+    return new TableInfo(
+        table.definition(),
+        table.definition().status(),
+        table.stored().revision(),
+        table.instance());
+  }
+}

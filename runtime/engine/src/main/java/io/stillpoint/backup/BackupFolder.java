@@ -1,0 +1,143 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.NewPublication;
+import io.stillpoint.api.coordination.PinnedRevision;
+import io.stillpoint.api.coordination.Publication;
+import io.stillpoint.api.coordination.Publications.PublishResult;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.files.AmazonManifests;
+import io.stillpoint.backup.files.Digests;
+import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.catalog.Metadata;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Commits the files of one backup or export.
+ *
+ * <p>Attempts write under different names. An attempt stages its manifest and publishes that name
+ * in the metadata store, which accepts one publication, and only from the job's current owner
+ * (COORD-2, COORD-4). Any server can then complete the folder, with the same result.
+ */
+final class BackupFolder {
+  private final BackupContext context;
+  private final Metadata metadata;
+  private final BackupJob job;
+  private final String folder;
+
+  BackupFolder(BackupContext context, BackupJob job) {
+    this.context = context;
+    this.job = job;
+    metadata = new Metadata(context.registry());
+    folder = job.requireFolder();
+  }
+
+  private String publicationName() {
+    return "backup/" + job.id();
+  }
+
+  private Optional<Publication> findPublication() {
+    return metadata.call(
+        (store, deadline) -> store.publications().find(publicationName(), deadline));
+  }
+
+  /** Returns the manifest if the folder is complete. */
+  Optional<Manifest> findComplete() {
+    return Manifest.read(context.store(job), folder + Manifest.FILE);
+  }
+
+  /** Returns the manifest if any attempt has committed. */
+  Optional<Manifest> findCommitted() {
+    return findComplete()
+        .or(
+            () ->
+                findPublication()
+                    .map(
+                        publication -> {
+                          String staged =
+                              metadata
+                                  .call(
+                                      (store, deadline) ->
+                                          store.publications().parts(publication.id(), deadline))
+                                  .get(0)
+                                  .utf8();
+                          return Manifest.read(context.store(job), staged)
+                              .orElseThrow(
+                                  () ->
+                                      new BackupException(
+                                          "The file "
+                                              + staged
+                                              + " is missing. All servers must share one store."));
+                        }));
+  }
+
+  /** Commits an attempt, provided that the job's record still has the given revision. */
+  void publish(Manifest manifest, String attempt, long revision) {
+    Bytes content = manifest.encode();
+    String staged = folder + attempt + ".staged";
+    context.store(job).put(staged, content);
+    NewPublication publication =
+        new NewPublication(
+            publicationName(),
+            Bytes.utf8(Digests.sha256(content)),
+            List.of(new PinnedRevision(JobRecords.COLLECTION, job.id(), revision)),
+            List.of(Bytes.utf8(staged)),
+            Optional.empty());
+    if (!(metadata.call((store, deadline) -> store.publications().publish(publication, deadline))
+        instanceof PublishResult.Created)) {
+      BackupStore store = context.writableStore(job);
+      manifest.files().forEach(file -> store.delete(folder + file.path()));
+      store.delete(staged);
+      throw new TransientException("The job was canceled or taken over.");
+    }
+    context.onStep().accept(BackupStep.PUBLISHED);
+  }
+
+  /** Writes the final manifests of a committed attempt. */
+  void writeManifests(Manifest manifest) {
+    BackupStore store = context.writableStore(job);
+    AmazonManifests.write(
+        store,
+        folder,
+        manifest,
+        job.get(BackupJob.Parameter.BUCKET),
+        job.get(BackupJob.Parameter.PREFIX),
+        context.now());
+    store.put(folder + Manifest.FILE, manifest.encode());
+    context.onStep().accept(BackupStep.MANIFEST_WRITTEN);
+  }
+
+  /** Lists a complete backup in the catalog, and deletes the files of other attempts. */
+  void register(Manifest manifest) {
+    if (job.kind() == BackupJob.Kind.BACKUP) {
+      context.catalog().add(job.require(BackupJob.Parameter.STORE), manifest.info());
+    }
+    context.onStep().accept(BackupStep.CATALOGED);
+    Set<String> data =
+        manifest.files().stream().map(file -> folder + file.path()).collect(Collectors.toSet());
+    deleteExcept(key -> AmazonManifests.isMetadata(key) || data.contains(key));
+  }
+
+  void deleteExcept(Predicate<String> keep) {
+    BackupStore store = context.writableStore(job);
+    store.list(folder).stream()
+        .map(BackupStore.StoredObject::key)
+        .filter(keep.negate())
+        .forEach(store::delete);
+    store.deletePartial(folder);
+  }
+
+  void deletePublication() {
+    findPublication()
+        .ifPresent(
+            publication ->
+                metadata.call(
+                    (store, deadline) -> store.publications().delete(publication.id(), deadline)));
+  }
+}

@@ -1,0 +1,227 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored record of a backup, restore, import, export, backup deletion or verification.
+ *
+ * @param id the request time in milliseconds and a random suffix, as in DynamoDB's ARNs
+ * @param table the table that is read or created
+ * @param revision the revision of the record in the metadata store, or 0 before it is stored
+ */
+public record BackupJob(
+    String id,
+    Kind kind,
+    TableDefinition table,
+    Map<Parameter, String> parameters,
+    JobStatus status,
+    long revision) {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** What a job does. The constant names are stored. */
+  public enum Kind {
+    BACKUP,
+    EXPORT,
+    RESTORE,
+    IMPORT,
+    DELETE,
+    VERIFY;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The inputs of a job. The constant names are stored. */
+  public enum Parameter {
+    /** The region in the job's ARN. */
+    REGION,
+    /** The name of a backup. */
+    NAME,
+    /** The schedule that requested a backup. */
+    SCHEDULE,
+    /** The location of the backup store at the time of the request. */
+    STORE,
+    /** The folder of the backup that is restored or deleted. */
+    FOLDER,
+    /** The time and archive of a point-in-time restore or export. */
+    SOURCE,
+    /** The time, in ISO 8601 format, of the data that an export takes from its SOURCE. */
+    TIME,
+    /**
+     * The table document whose settings a recovered or imported table gets when it becomes ACTIVE.
+     */
+    SETTINGS,
+    /** The bucket of an import or export. */
+    BUCKET,
+    /** The key prefix within the bucket. */
+    PREFIX,
+    /** The local file or directory of an import. */
+    PATH,
+    /** The encoded format of an import. */
+    FORMAT,
+    /** The limit in items per second, if it differs from the configured one. */
+    RATE,
+    /** Present if a verification includes the recovery archive. */
+    ARCHIVE,
+    /** Present if a verification repairs derived entries. */
+    REPAIR,
+    /** The client's idempotency token. */
+    TOKEN,
+    /** The digest of the request that carried the token. */
+    DIGEST
+  }
+
+  public BackupJob {
+    parameters = Map.copyOf(parameters);
+  }
+
+  /** Creates a record that is not stored yet. */
+  static BackupJob create(Kind kind, TableDefinition table, Instant now) {
+    return create(kind, table, now, RANDOM.nextInt(), now);
+  }
+
+  static BackupJob create(
+      Kind kind, TableDefinition table, Instant requested, int suffix, Instant now) {
+    return new BackupJob(
+        String.format(Locale.ROOT, "%014d-%08x", requested.toEpochMilli(), suffix),
+        kind,
+        table,
+        Map.of(),
+        JobStatus.queued(now),
+        0);
+  }
+
+  /** Returns a copy with a parameter. A null value changes nothing. */
+  public BackupJob with(Parameter name, @Nullable String value) {
+    Map<Parameter, String> changed = new HashMap<>(parameters);
+    if (value != null) {
+      changed.put(name, value);
+    }
+    return new BackupJob(id, kind, table, changed, status, revision);
+  }
+
+  BackupJob with(JobStatus newStatus, long newRevision) {
+    return new BackupJob(id, kind, table, parameters, newStatus, newRevision);
+  }
+
+  /** Returns a parameter, or null if it is absent. */
+  public @Nullable String get(Parameter name) {
+    return parameters.get(name);
+  }
+
+  /** Returns a parameter that this kind of job always has. */
+  public String require(Parameter name) {
+    return Objects.requireNonNull(get(name), name::name);
+  }
+
+  public Instant requested() {
+    return Instant.ofEpochMilli(Long.parseLong(id.substring(0, id.indexOf('-'))));
+  }
+
+  public String tableArn() {
+    return "arn:aws:dynamodb:"
+        + get(Parameter.REGION)
+        + ":"
+        + table.account()
+        + ":table/"
+        + table.name();
+  }
+
+  public String arn() {
+    return tableArn() + "/" + kind.label() + "/" + id;
+  }
+
+  /** Returns the folder of the backup or export that the job works on, or null if there is none. */
+  public @Nullable String folder() {
+    String prefix = parameters.getOrDefault(Parameter.PREFIX, "");
+    return switch (kind) {
+      case BACKUP -> BackupInfo.folder(table.account(), table.name(), id);
+      case EXPORT ->
+          prefix
+              + (prefix.isEmpty() || prefix.endsWith("/") ? "" : "/")
+              + "AWSDynamoDB/"
+              + id
+              + "/";
+      case RESTORE, IMPORT, DELETE, VERIFY -> get(Parameter.FOLDER);
+    };
+  }
+
+  /** Returns the {@link #folder} of a job that is known to have one. */
+  String requireFolder() {
+    return Objects.requireNonNull(folder(), "folder");
+  }
+
+  /** Describes this job's backup or export. The origin is null until it is complete. */
+  BackupInfo describe(
+      TableDefinition definition, BackupInfo.@Nullable Origin origin, long items, long bytes) {
+    // The ID of a scheduled job holds its due time, which may be well before its start.
+    Instant created =
+        origin != null && get(Parameter.SCHEDULE) != null
+            ? origin.time().truncatedTo(ChronoUnit.MILLIS)
+            : requested();
+    return new BackupInfo(
+        arn(),
+        parameters.getOrDefault(Parameter.NAME, ""),
+        parameters.getOrDefault(Parameter.SCHEDULE, ""),
+        created,
+        definition,
+        origin,
+        items,
+        bytes);
+  }
+
+  /** Returns what needs a signature. Stores and buckets do not: the configuration defines them. */
+  Optional<SensitiveRecord> sensitivePart() {
+    String path = get(Parameter.PATH);
+    if (path == null) {
+      return Optional.empty();
+    }
+    JsonWriter out = new JsonWriter().object().member("account", table.account());
+    out.member("table", table.name()).member("tableId", table.id().toString());
+    out.member("path", path).member("format", get(Parameter.FORMAT));
+    return Optional.of(new SensitiveRecord("import/" + id, out.endObject().toBytes().utf8()));
+  }
+
+  Bytes encode() {
+    JsonWriter out =
+        new JsonWriter()
+            .object()
+            .member("id", id)
+            .member("kind", kind.name())
+            .member("table", TableDocument.encode(table).utf8())
+            .name("parameters")
+            .object();
+    parameters.forEach((name, value) -> out.member(name.name(), value));
+    return status.write(out.endObject()).endObject().toBytes();
+  }
+
+  static BackupJob decode(Bytes json, long revision) {
+    JsonFields in = JsonFields.parse(json);
+    JsonFields parameters = in.child("parameters");
+    return new BackupJob(
+        in.text("id"),
+        Kind.valueOf(in.text("kind")),
+        TableDocument.decode(Bytes.utf8(in.text("table"))),
+        parameters.object().members().keySet().stream()
+            .collect(Collectors.toMap(Parameter::valueOf, parameters::text)),
+        JobStatus.read(in),
+        revision);
+  }
+}

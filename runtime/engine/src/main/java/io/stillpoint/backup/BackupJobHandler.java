@@ -1,0 +1,266 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.JobStatus.State;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.job.JobDeclinedException;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one attempt of a {@link BackupJob}, and handles takeover, retries, failure and cancellation
+ * for every kind.
+ *
+ * <p>An attempt starts by updating the job's record. All its later updates expect its own last
+ * revision, so they fail after a takeover or cancellation.
+ */
+abstract class BackupJobHandler implements JobHandler {
+  static final Duration STEP_DURATION = Duration.ofSeconds(1);
+
+  /** Asks for another step. {@link #step} supplies the checkpoint. */
+  static final Step CONTINUE = new Step.More(Bytes.EMPTY);
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupJobHandler.class);
+  private static final Duration WAIT_INTERVAL = Duration.ofMillis(250);
+
+  /** With the runner's backoff, a job can go without progress for about ten minutes. */
+  private static final int MAX_ATTEMPTS = 60;
+
+  final BackupContext context;
+  private final ExecutorService helpers;
+  private BackupJob job;
+  private boolean started;
+  private List<String> yieldsTo = List.of();
+
+  /** Counts the steps whose progress the job's record does not show. */
+  private long unrecordedSteps;
+
+  /** Creates a handler. The helper pool is shut down before the server interrupts running steps. */
+  BackupJobHandler(BackupContext context, ExecutorService helpers, BackupJob job) {
+    this.context = context;
+    this.helpers = helpers;
+    this.job = job;
+  }
+
+  /** Does about {@link #STEP_DURATION} of work. */
+  abstract Step advance();
+
+  /**
+   * Removes the partial work of a stopping job. Returns false, and removes nothing, if the work is
+   * already complete.
+   */
+  abstract boolean rollBack();
+
+  /** Removes metadata that a finished job no longer needs. */
+  void onFinished() {}
+
+  /** Called after {@link #save} has stored a status. */
+  void onSaved() {}
+
+  @Override
+  public final Step step() {
+    BackupJob stored = context.jobs().find(job.id()).orElseThrow();
+    if (stored.status().isFinished()) {
+      onFinished();
+      stored.sensitivePart().ifPresent(record -> context.signer().revoke(record.key()));
+      return new Step.Done(Bytes.EMPTY);
+    }
+    boolean stopping = stored.status().state() == State.STOPPING;
+    if (!started || stopping) {
+      if (!stopping) {
+        requireSigned(stored);
+      }
+      job = context.jobs().save(stored, stored.status().withNextAttempt());
+      // A job can be stopped without a signature, but its record must then never be run.
+      started = !stopping;
+    } else if (stored.revision() != job.revision()) {
+      throw new TransientException("Another server has taken over the job.");
+    }
+    Step step;
+    try {
+      step = stopping ? stop() : advance();
+    } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
+      close();
+      step = handleFailure(e, stopping);
+    }
+    return step instanceof Step.More ? new Step.More(position()) : step;
+  }
+
+  /** Leaves the job to a later retry or another server, without using up an attempt. */
+  private void requireSigned(BackupJob stored) {
+    Optional<String> problem = stored.sensitivePart().flatMap(context.signer()::findProblem);
+    if (problem.isPresent()) {
+      throw new JobDeclinedException(problem.get());
+    }
+  }
+
+  /** Returns the runner's checkpoint. By default it only shows that the job advances. */
+  Bytes position() {
+    JobStatus status = status();
+    return Bytes.utf8(
+        List.of(
+                status.state(),
+                status.activity().phase(),
+                status.verifiedParts(),
+                status.checkpoint(),
+                unrecordedSteps)
+            .toString());
+  }
+
+  @Override
+  public final String problem() {
+    return status().problem();
+  }
+
+  @Override
+  public final List<String> yieldsTo() {
+    return yieldsTo;
+  }
+
+  /** Lets the job rest between its further steps while an instance is busy with requests. */
+  final void yieldTo(String instance) {
+    yieldsTo = List.of(instance);
+  }
+
+  /** Continues after progress that the job's record does not show. */
+  final Step unrecordedProgress() {
+    unrecordedSteps++;
+    return CONTINUE;
+  }
+
+  /**
+   * Continues after work that each attempt repeats. It counts as progress only in the first attempt
+   * since the job last got further.
+   */
+  final Step repeatedWork() {
+    return status().attempts() <= 1 ? unrecordedProgress() : CONTINUE;
+  }
+
+  private Step stop() {
+    close();
+    return rollBack()
+        ? end(
+            status().problem().equals(JobStatus.CANCELED) ? State.CANCELED : State.FAILED,
+            status().problem())
+        : complete();
+  }
+
+  private Step handleFailure(Throwable failure, boolean stopping) {
+    if (helpers.isShutdown()) {
+      throw new TransientException("The server is stopping.", failure);
+    }
+    String reason = Throwables.message(failure);
+    if (!(failure instanceof BackupException
+        || failure instanceof StorageException
+        || failure instanceof ServiceException)) {
+      LOG.error("Job {} failed unexpectedly", job.id(), failure);
+      reason = failure.toString();
+    }
+    reason =
+        ClientMessages.withCause(
+            failure instanceof BackupException backup ? BackupService.toError(backup) : failure,
+            reason);
+    if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
+      if (!stopping) {
+        save(status().withState(State.RUNNING, reason));
+      }
+      throw new TransientException(reason, failure);
+    }
+    if (stopping) {
+      return end(State.FAILED, status().problem() + " Partial work may remain: " + reason);
+    }
+    save(status().withState(State.STOPPING, reason));
+    return CONTINUE;
+  }
+
+  /** An expired snapshot is not retried, because the next one would expire too. */
+  private static boolean isRetryable(Throwable failure) {
+    return failure instanceof TransientException
+        || failure instanceof OutcomeUnknownException
+        || failure instanceof StaleRevisionException
+        || (failure instanceof ServiceException service && service.type().status() >= 500)
+        || (failure instanceof BackupException backup && backup.isRetryable());
+  }
+
+  /** Returns what the operator should know about the completed job, or an empty string. */
+  String warning() {
+    return "";
+  }
+
+  final Step complete() {
+    close();
+    SourceCursor.Checkpoint last = status().checkpoint();
+    return last.errors() == 0
+        ? end(State.COMPLETED, warning())
+        : end(
+            State.FAILED,
+            JobStatus.SKIPPED_ITEMS
+                + " Errors: "
+                + last.errors()
+                + ". The first: "
+                + last.firstError());
+  }
+
+  private Step end(State state, String problem) {
+    save(status().withState(state, problem));
+    LOG.atLevel(state == State.FAILED ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.INFO)
+        .log(
+            "The {} job {} for table '{}' is {}. {}",
+            job.kind().label(),
+            job.id(),
+            job.table().name(),
+            state,
+            problem);
+    return CONTINUE;
+  }
+
+  /** Pauses the job and shows the reason in {@code job:list}. */
+  final Step waitFor(String reason) {
+    if (!status().problem().equals(reason)) {
+      save(
+          status()
+              .withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0, context.now()))
+              .withState(State.RUNNING, reason));
+    }
+    return new Step.Blocked(position(), WAIT_INTERVAL);
+  }
+
+  /** Like {@link #waitFor}, but the job waits for other jobs, so it has not stalled. */
+  final Step waitForTurn(String reason) {
+    Step unused = waitFor(reason);
+    return new Step.Queued(WAIT_INTERVAL);
+  }
+
+  /** Stores a status, which also confirms that this attempt still owns the job. */
+  final void save(JobStatus status) {
+    job = context.jobs().save(job, status);
+    onSaved();
+  }
+
+  final BackupJob job() {
+    return job;
+  }
+
+  final JobStatus status() {
+    return job.status();
+  }
+
+  final Executor helpers() {
+    return helpers;
+  }
+}

@@ -1,0 +1,138 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.config.StoreLocation;
+import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Periodically checks the store, rebuilds the catalog from a newly configured store, applies
+ * schedules and purges old jobs. Thread-safe.
+ */
+public final class BackupMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(5);
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
+  private static final long SYNC_WAIT_SECONDS = 4;
+
+  private final BackupContext context;
+  private final BackupCatalog catalog;
+  private final BackupScheduler scheduler;
+  private final Scheduler executor;
+  private volatile @Nullable StoreLocation synced;
+  private volatile List<String> problems = List.of();
+  private @Nullable Future<?> requestedSync;
+  private Instant nextPurge = Instant.EPOCH;
+
+  BackupMaintenance(BackupContext context, BackupScheduler scheduler) {
+    this.context = context;
+    catalog = context.catalog();
+    this.scheduler = scheduler;
+    executor = new Scheduler(context.backends().clock(), "backup-maintenance", 1);
+    executor.repeat(this::run, INITIAL_DELAY, INTERVAL);
+  }
+
+  /** Returns what went wrong in the latest pass. */
+  public List<String> problems() {
+    return problems;
+  }
+
+  /** Returns the catalog as it is now, without waiting for the store. Always the same instance. */
+  public BackupCatalog catalog() {
+    return catalog;
+  }
+
+  /** Makes the catalog match the store, on the calling thread. */
+  public BackupCatalog.SyncResult sync() {
+    return catalog.sync(true);
+  }
+
+  private void run() {
+    try {
+      syncOnce();
+      context.stores().store().folders(BackupInfo.ROOT);
+      new StoreOwner(context.registry()).require(context.stores().store());
+      Instant now = context.now();
+      report(scheduler.run(now));
+      if (now.isAfter(nextPurge)) {
+        context.jobs().purge(now);
+        scheduler.expire(now);
+        new Verifications(context.registry()).purge();
+        nextPurge = now.plus(Duration.ofHours(1));
+      }
+    } catch (BackupException e) {
+      report(List.of(e.getMessage()));
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Backup maintenance needs the metadata store: {}", e.getMessage());
+    } catch (RuntimeException | Error e) {
+
+      LOG.error("Backup maintenance failed", e);
+      report(List.of(e.toString()));
+    }
+  }
+
+  private void report(List<String> found) {
+    if (problems.isEmpty() && !executor.isClosed()) {
+      found.forEach(problem -> LOG.warn("{}", problem));
+    }
+    problems = found;
+  }
+
+  private void syncOnce() {
+    StoreLocation location = context.stores().settings().store();
+    if (!location.equals(synced)) {
+      catalog.sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
+      synced = location;
+    }
+  }
+
+  /**
+   * Waits for the first sync, so that a new server does not report that a full store has no
+   * backups.
+   */
+  void awaitFirstSync() {
+    if (context.stores().settings().store().equals(synced)) {
+      return;
+    }
+    try {
+      requestSync().get(SYNC_WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
+    } catch (TimeoutException e) {
+      throw ClientMessages.retryable(
+          "The server is still reading the backup store. Try again shortly.");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TransientException("The server is stopping.", e);
+    }
+  }
+
+  private synchronized Future<?> requestSync() {
+    if (requestedSync == null || requestedSync.isDone()) {
+      requestedSync = executor.submit(Executors.callable(this::syncOnce));
+    }
+    return requestedSync;
+  }
+
+  void close() {
+    executor.close();
+  }
+}

@@ -1,0 +1,145 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupCatalog.Backup;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.config.Schedule;
+import io.stillpoint.backup.continuous.RestoreSource;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Starts scheduled backups and verifications, and deletes backups beyond their retention. It keeps
+ * no state, and every server runs it.
+ */
+record BackupScheduler(BackupContext context, BackupService service) {
+  /** The longest interval between attempts for one table, until a period has its backup. */
+  private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
+
+  /** Applies all schedules and returns a message for each table that failed. */
+  List<String> run(Instant now) {
+    List<String> problems = new ArrayList<>();
+    for (Schedule schedule : context.stores().settings().schedules()) {
+      // Group by table ID, so that a new table never displaces the backups of a deleted namesake.
+      Map<TableId, List<Backup>> backups =
+          context.catalog().list().stream()
+              .filter(backup -> backup.info().schedule().equals(schedule.name()))
+              .collect(Collectors.groupingBy(backup -> backup.info().table().id()));
+      Set<TableId> verified = schedule.job().equals("backup") ? null : verified(schedule, now);
+      for (TableRegistration table : context.registry().listAll(TableData.defaultDeadline())) {
+        try {
+          if (verified == null && schedule.covers(table.name())) {
+            apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now);
+          } else if (verified != null
+              && schedule.covers(table.name())
+              && !verified.contains(table.table())) {
+            start(schedule, table, now);
+          }
+        } catch (StorageException | ServiceException | BackupException e) {
+          problems.add(
+              "Schedule '"
+                  + schedule.name()
+                  + (verified == null ? "' cannot back up '" : "' cannot verify '")
+                  + table.name()
+                  + "': "
+                  + e.getMessage());
+        }
+      }
+    }
+    return problems;
+  }
+
+  /** Deletes the system backups that have expired. */
+  void expire(Instant now) {
+    context.catalog().list().stream()
+        .map(Backup::info)
+        .filter(
+            backup ->
+                backup.expiry() != null && now.isAfter(backup.expiry()) && !service.isInUse(backup))
+        .forEach(service::delete);
+  }
+
+  private void apply(
+      Schedule schedule, TableRegistration table, List<Backup> backups, Instant now) {
+    List<BackupInfo> complete =
+        backups.stream()
+            .filter(backup -> backup.state() == BackupCatalog.State.AVAILABLE)
+            .map(Backup::info)
+            .sorted(Comparator.comparing(RestoreSource.Backup::new, RestoreSource.ORDER))
+            .toList();
+    complete.stream()
+        .limit(Math.max(0, complete.size() - schedule.keep()))
+        .filter(backup -> !service.isInUse(backup))
+        .forEach(service::delete);
+    Instant period = schedule.periodStart(now);
+    if (complete.size() < backups.size()
+        || complete.stream()
+            .anyMatch(backup -> schedule.periodStart(backup.created()).equals(period))) {
+      return;
+    }
+    start(schedule, table, now);
+  }
+
+  /** Returns the tables whose verification is running, or has started in this period. */
+  private Set<TableId> verified(Schedule schedule, Instant now) {
+    // Read the jobs first. A job that finishes in between has then stored its result.
+    Set<TableId> tables = new HashSet<>();
+    context
+        .jobs()
+        .active(job -> job.kind() == BackupJob.Kind.VERIFY)
+        .forEach(job -> tables.add(job.table().id()));
+    new Verifications(context.registry())
+        .list().stream()
+            .filter(last -> last.archive() == schedule.job().equals("verify-archive"))
+            .filter(last -> !last.time().isBefore(schedule.periodStart(now)))
+            .forEach(last -> tables.add(last.table()));
+    return tables;
+  }
+
+  private void start(Schedule schedule, TableRegistration table, Instant now) {
+    Instant period = schedule.periodStart(now);
+    BackupJob.Kind kind =
+        schedule.job().equals("backup") ? BackupJob.Kind.BACKUP : BackupJob.Kind.VERIFY;
+    boolean archive = schedule.job().equals("verify-archive");
+    // All servers compute the same job ID, so the queue accepts one. The epoch keeps it unique
+    // after a database restore.
+    Instant due =
+        period.plus(
+            RETRY_INTERVAL.multipliedBy(Duration.between(period, now).dividedBy(RETRY_INTERVAL)));
+    int suffix =
+        (table.table()
+                + schedule.name()
+                + new Metadata(context.registry()).call(CoordinationStore::epoch).incarnation())
+            .hashCode();
+    context
+        .tables()
+        .locator()
+        .locate(table, TableData.defaultDeadline())
+        .filter(LocatedTable::serves)
+        .filter(located -> !archive || ChangeLogSettings.of(located.definition()).hasRecovery())
+        .ifPresent(
+            located ->
+                service.start(
+                    BackupJob.create(kind, located.definition(), due, suffix, context.now())
+                        .with(Parameter.ARCHIVE, archive ? "true" : null)
+                        .with(Parameter.SCHEDULE, schedule.name())
+                        .with(Parameter.NAME, "scheduled-" + schedule.name())));
+  }
+}

@@ -1,0 +1,443 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupJob.Kind;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.config.BackupSettings;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.continuous.ContinuousBackups;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableErrors;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableFinder;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.hook.StepListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Accepts backups, restores, imports and exports, and runs them as jobs that any server can resume.
+ *
+ * <p>Methods block. They throw {@code ServiceException}, {@code StorageException} or {@link
+ * BackupException}. Thread-safe. Activation accesses neither a database nor a store.
+ */
+@Component(service = BackupService.class, immediate = true)
+public final class BackupService implements AutoCloseable {
+  private static final Duration LEASE = Duration.ofMinutes(1);
+  private static final int THREADS = 4;
+  private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
+  private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
+
+  /** How often a waiting request checks whether another server has started its job. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  private final BackupContext context;
+  private final SettingsSource settings;
+  private final ItemSources sources;
+  private final ContinuousBackups continuous;
+  private final JobSlots writeSlots = new JobSlots(Runtime.getRuntime().maxMemory());
+
+  /** Separate, so that a restore never waits for a slow backup. */
+  private final JobSlots loadSlots = new JobSlots(Runtime.getRuntime().maxMemory());
+
+  private final JobSlots verifySlots = new JobSlots(Runtime.getRuntime().maxMemory());
+
+  private final StoreCalls storeCalls;
+
+  /** Wakes the requests that wait for their jobs to start, by job ID. */
+  private final Map<String, CountDownLatch> starting = new ConcurrentHashMap<>();
+
+  /** Compresses blocks and loads batches. Each job limits its own tasks. */
+  private final ExecutorService helpers =
+      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-helper"));
+
+  private final JobRunner<JobHandler> runner;
+  private final BackupMaintenance maintenance;
+  private final Consumer<String> listener;
+
+  @Activate
+  public BackupService(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference ControlPlane control,
+      @Reference SnapshotSource snapshots,
+      @Reference BackupStores stores,
+      @Reference RecordSigner signer,
+      @Reference SettingsSource settings) {
+    this(
+        new BackupContext(
+            backends,
+            registry,
+            tables,
+            control,
+            snapshots,
+            stores,
+            signer,
+            BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
+            StepListener.none()),
+        settings,
+        LEASE);
+  }
+
+  private BackupService(BackupContext context, SettingsSource settings, Duration lease) {
+    this.context = context;
+    this.settings = settings;
+    storeCalls = new StoreCalls(context.backends().clock());
+    continuous =
+        new ContinuousBackups(
+            context.backends(),
+            context.registry(),
+            context.control().changeLogs(),
+            context.stores());
+    sources = new ItemSources(context, continuous);
+    context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
+    runner =
+        new JobRunner<>(
+            context.registry(),
+            new Handlers(),
+            new Scheduler(context.backends().clock(), "backup", THREADS),
+            lease);
+    listener = instance -> runner.wake();
+    context.backends().services().addListener(listener);
+    maintenance = new BackupMaintenance(context, new BackupScheduler(context, this));
+    context.control().lifecycle().setFinalBackup(new SystemBackup(context, this));
+    runner.wake();
+  }
+
+  /** Creates the service without OSGi, with the given job lease. */
+  public static BackupService of(BackupContext context, SettingsSource settings, Duration lease) {
+    return new BackupService(context, settings, lease);
+  }
+
+  private final class Handlers implements JobKind<JobHandler> {
+    @Override
+    public String queue() {
+      return JobRecords.QUEUE;
+    }
+
+    @Override
+    public JobHandler resume(Job queued) {
+      BackupJob job = JobRecords.requestOf(queued);
+      return switch (job.kind()) {
+        case BACKUP, EXPORT ->
+            new WriteHandler(
+                context,
+                helpers,
+                job,
+                sources,
+                writeSlots,
+                queued.generation(),
+                () -> onStarted(job));
+        case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
+        case DELETE -> new DeleteHandler(context, helpers, job);
+        case VERIFY ->
+            new VerifyHandler(context, helpers, job, continuous, verifySlots, queued.progress());
+      };
+    }
+  }
+
+  private void onStarted(BackupJob job) {
+    CountDownLatch started = starting.get(job.id());
+    if (started != null) {
+      started.countDown();
+    }
+  }
+
+  public Instant now() {
+    return context.now();
+  }
+
+  /** Creates the record of a job, without storing it. */
+  public BackupJob newJob(Kind kind, TableDefinition table) {
+    return BackupJob.create(kind, table, context.now());
+  }
+
+  public JobRecords jobs() {
+    return context.jobs();
+  }
+
+  /** Returns the catalog. Waits briefly if this server has not yet compared it with the store. */
+  public BackupCatalog catalog() {
+    maintenance.awaitFirstSync();
+    return maintenance.catalog();
+  }
+
+  public BackupStores stores() {
+    return context.stores();
+  }
+
+  public StoreCalls storeCalls() {
+    return storeCalls;
+  }
+
+  public ContinuousBackups continuous() {
+    return continuous;
+  }
+
+  public BackupMaintenance maintenance() {
+    return maintenance;
+  }
+
+  /** Returns the ID under which this metadata store saves its state, if it has one yet. */
+  public Optional<String> findDeployment() {
+    return new StoreOwner(context.registry()).deployment();
+  }
+
+  /** Like {@link #findDeployment}, but assigns a random ID if necessary. */
+  public String deployment() {
+    return new StoreOwner(context.registry()).assignDeployment();
+  }
+
+  /** Returns the ID of the table that has a name, even if its instance is unavailable. */
+  public Optional<TableId> findRegistered(String account, String table, Deadline deadline) {
+    return context.registry().find(account, table, deadline).map(TableRegistration::table);
+  }
+
+  /** Returns whether this deployment has completed the disaster recovery of a lost table. */
+  public boolean wasRecovered(TableId lost) {
+    return new Metadata(context.registry())
+        .get(RecoveredTable.COLLECTION, lost.toString())
+        .isPresent();
+  }
+
+  /** Returns the definition of a table that can be backed up or exported. */
+  public TableDefinition findSource(String account, TableRef ref, Deadline deadline) {
+    TableInfo table =
+        new TableFinder(context.registry(), context.tables(), context.control().lifecycle())
+            .find(account, ref, deadline)
+            .orElseThrow(
+                () ->
+                    new ServiceException(
+                        ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name()));
+    if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
+      throw new ServiceException(
+          ErrorType.TABLE_IN_USE,
+          "Table " + ref.name() + " is " + table.status() + "; only an ACTIVE table can be read.");
+    }
+    return table.definition();
+  }
+
+  /**
+   * Starts a BACKUP or EXPORT job. Waits briefly for its snapshot, so that it normally excludes the
+   * caller's later writes.
+   */
+  public BackupJob startWriting(BackupJob request) {
+    CountDownLatch started = new CountDownLatch(1);
+    starting.put(request.id(), started);
+    try {
+      BackupJob job = start(request);
+      awaitStart(job.id(), started);
+      return job;
+    } finally {
+      starting.remove(request.id(), started);
+    }
+  }
+
+  private void awaitStart(String id, CountDownLatch started) {
+    Deadline deadline = Deadline.after(SNAPSHOT_WAIT);
+    try {
+      while (!started.await(
+          Math.min(POLL_INTERVAL.toNanos(), deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
+        if (deadline.hasPassed()
+            || jobs().find(id).filter(job -> !job.status().hasStarted()).isEmpty()) {
+          return;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (StorageException | ServiceException e) {
+      // The job is accepted, so the request must not report a failure.
+    }
+  }
+
+  /**
+   * Starts a RESTORE or IMPORT job and creates its table. Creates nothing if the source cannot be
+   * opened.
+   *
+   * @param request a job whose table has the status CREATING and no due time
+   * @throws ServiceException RESOURCE_IN_USE if the name is taken
+   */
+  public BackupJob startLoading(BackupJob request, String instance) {
+    BackupJob job = prepare(request);
+    TableDefinition table = job.table();
+    if (context
+        .registry()
+        .find(table.account(), table.name(), TableData.defaultDeadline())
+        .isPresent()) {
+      throw TableErrors.exists(table.name());
+    }
+    // If the store is slow, the job reports an unusable source instead.
+    storeCalls
+        .call(Deadline.after(SOURCE_WAIT), () -> sources.open(job))
+        .ifPresent(ItemSource::close);
+    job.sensitivePart().ifPresent(record -> context.signer().sign(List.of(record)));
+    // Queue first: a job without a table fails, but a table without a job would stay CREATING.
+    jobs().submit(job);
+    try {
+      context.control().lifecycle().create(table, instance, TableData.defaultDeadline());
+    } catch (ServiceException | TransientException e) {
+      if (!(e instanceof ServiceException service
+          && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
+        jobs().stop(job.id(), ClientMessages.withCause(e, Throwables.message(e)));
+      }
+      throw e;
+    } finally {
+      runner.wake();
+    }
+    return job;
+  }
+
+  /**
+   * Removes a backup from the listing, and deletes its files in the background.
+   *
+   * @throws ServiceException BACKUP_IN_USE if it is being created or restored; VALIDATION for a
+   *     system backup that has not expired
+   */
+  public void delete(BackupInfo backup) {
+    Instant expiry = backup.expiry();
+    if (expiry != null && now().isBefore(expiry)) {
+      throw ServiceException.validation(
+          "Invalid Request: User is not allowed to delete the system backup with arn "
+              + backup.arn()
+              + ". It will automatically expire on "
+              + expiry);
+    }
+    if (isInUse(backup)) {
+      throw new ServiceException(
+          ErrorType.BACKUP_IN_USE, "Backup is being created or restored: " + backup.arn());
+    }
+    start(newJob(Kind.DELETE, backup.table()).with(Parameter.FOLDER, backup.folder()));
+  }
+
+  boolean isInUse(BackupInfo backup) {
+    // A client sees its restored table ACTIVE just before the job is recorded as complete.
+    return jobs().active(job -> backup.folder().equals(job.folder())).stream()
+        .anyMatch(
+            job ->
+                job.kind() != Kind.RESTORE
+                    || context.locate(job.table()).filter(LocatedTable::serves).isEmpty());
+  }
+
+  /** Opens the items of a backup. The caller prepares and closes the source. */
+  public ItemSource open(BackupInfo backup) {
+    return sources.openBackup(stores().store(), backup.folder());
+  }
+
+  /**
+   * Disables point-in-time recovery if a table is sealed, so that its deletion no longer waits for
+   * a backup.
+   */
+  public Optional<TableDefinition> skipSystemBackup(
+      String account, TableRef ref, Deadline deadline) {
+    return context
+        .control()
+        .changeLogs()
+        .findSealed(account, ref, deadline)
+        .map(
+            table -> {
+              ChangeLogSettings log = ChangeLogSettings.of(table.definition()).withoutRecovery();
+              TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, log);
+              return context.tables().locator().alter(table, next, deadline).definition();
+            });
+  }
+
+  /** Queues a job that needs no preparation, such as a VERIFY job. */
+  public BackupJob start(BackupJob request) {
+    BackupJob job = prepare(request);
+    jobs().submit(job);
+    runner.wake();
+    return job;
+  }
+
+  /** Rejects a store that the other running servers cannot reach. */
+  public void requireSharedStore() {
+    if (stores().settings().store().isPrivate()
+        && new Metadata(context.registry()).call(CoordinationStore::hasOtherServers)) {
+      throw new BackupException(
+          "Several servers share the metadata store, but each has its own backup store. Set store= in "
+              + BackupSettings.FILE
+              + " to a bucket or to the absolute path of a shared directory.");
+    }
+  }
+
+  private BackupJob prepare(BackupJob request) {
+    if (request.kind() == Kind.EXPORT) {
+      context.store(request);
+      BackupStore.requireInside(request.requireFolder());
+    } else if (request.kind() != Kind.IMPORT && request.kind() != Kind.VERIFY) {
+      requireSharedStore();
+    }
+    return withLocation(request);
+  }
+
+  BackupJob withLocation(BackupJob request) {
+    return request
+        .with(Parameter.STORE, stores().settings().store().text())
+        .with(Parameter.REGION, settings.current().region());
+  }
+
+  /** Releases the running jobs, which resume on another server or after a restart. */
+  @Deactivate
+  @Override
+  public void close() {
+    context.backends().services().removeListener(listener);
+    context.control().lifecycle().setFinalBackup(null);
+    maintenance.close();
+    continuous.close();
+    storeCalls.close();
+    helpers.shutdown();
+    runner.close();
+  }
+
+  /** Converts a failure to an API error, keeping its messages for operators and clients apart. */
+  public static ServiceException toError(BackupException failure) {
+    ErrorType type = failure.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION;
+    return new ServiceException(type, Throwables.message(failure), failure.clientMessage());
+  }
+}

@@ -1,0 +1,16 @@
+package io.stillpoint.backup;
+
+/** The points between the durable steps of a job. Tests stop a server at each of them. */
+public enum BackupStep {
+  SNAPSHOT_OPENED,
+  DATA_WRITTEN,
+  PUBLISHED,
+  MANIFEST_WRITTEN,
+  CATALOGED,
+  TABLE_CREATED,
+  VERIFIED,
+  BATCH_LOADED,
+  CHECKPOINTED,
+  ACTIVATED,
+  MANIFEST_DELETED
+}

@@ -1,0 +1,282 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.JobStatus.Activity;
+import io.stillpoint.backup.JobStatus.Phase;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.Watermark;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.RestoreSummary;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills the table of a restore or import. The table stays CREATING, and so unreachable, until its
+ * items and indexes are complete (BKP-4).
+ */
+final class LoadHandler extends BackupJobHandler {
+  /** How long the request may take to create the table after it has queued the job. */
+  private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ItemSources sources;
+  private final JobSlots slots;
+  private final Slots.Slot instanceSlot;
+  private final Countdown creationDeadline = context.backends().clock().after(CREATION_TIMEOUT);
+  private @Nullable TableData target;
+  private @Nullable ItemSource source;
+  private int verifiedParts;
+  private @Nullable SourceCursor cursor;
+  private @Nullable BatchLoader loader;
+
+  /** The number of items that the table's watermark must cover. */
+  private long loadedItems;
+
+  private String warning = "";
+
+  LoadHandler(
+      BackupContext context,
+      ExecutorService helpers,
+      BackupJob job,
+      ItemSources sources,
+      JobSlots slots) {
+    super(context, helpers, job);
+    this.sources = sources;
+    this.slots = slots;
+    instanceSlot =
+        context.backends().slots().forJob(() -> job.kind().label() + " of " + job.table().name());
+  }
+
+  @Override
+  Step advance() {
+    if (target == null || source == null) {
+      return prepare();
+    }
+    if (cursor == null || loader == null) {
+      return verify(source, target);
+    }
+    return cursor.seek(Deadline.after(STEP_DURATION))
+        ? load(cursor, loader, target)
+        : repeatedWork();
+  }
+
+  private boolean hasActiveIntent() {
+    return new TableIntents(context.registry())
+        .isActive(job().table().id(), TableData.defaultDeadline());
+  }
+
+  private Step prepare() {
+    boolean creating = hasActiveIntent();
+    LocatedTable table = context.locate(job().table()).orElse(null);
+    // A client cannot delete the table of a running job before it is ACTIVE.
+    if (table == null && status().activity().phase() == Phase.ACTIVATING) {
+      warning = "The table was deleted after it had become ACTIVE.";
+      return completeActivated();
+    }
+    if (table != null && table.definition().status() != TableStatus.CREATING) {
+      flush(table);
+      return completeActivated();
+    }
+    if (creating || (table == null && !creationDeadline.hasPassed())) {
+      return waitFor("Waiting for the table to be created.");
+    }
+    if (table == null) {
+      throw new BackupException(
+          "Table '" + job().table().name() + "' does not exist. Send the request again.");
+    }
+    // Snapshot permits cover at most half of an instance's pool, so loads use at most a quarter.
+    int limit = Math.max(1, context.properties(table.instance()).permits() / 2);
+    if (!slots.tryAcquire(this, table.instance(), limit)) {
+      return waitForTurn("Waiting for another restore or import.");
+    }
+    if (!instanceSlot.tryAcquire(table.instance())) {
+      return waitForTurn(Slots.waitReason(table.instance()));
+    }
+    context.onStep().accept(BackupStep.TABLE_CREATED);
+    source = sources.open(job());
+    if (status().fingerprint().isEmpty()) {
+      verifiedParts = status().verifiedParts();
+      save(
+          status().activity().phase() == Phase.VERIFYING
+              ? status()
+              : status()
+                  .withActivity(
+                      Activity.begin(Phase.VERIFYING, source.estimatedItems(), context.now())));
+    } else if (status().fingerprint().equals(source.fingerprint())) {
+      verifiedParts = source.parts();
+      save(status());
+    } else {
+      throw new BackupException(
+          "The source files changed while the job was interrupted. Start it again.");
+    }
+    // The save confirmed ownership after the table was read. A new revision now fences off earlier
+    // attempts.
+    target = new TableData(context.backends(), alter(table, table.definition()));
+    return CONTINUE;
+  }
+
+  private Step verify(ItemSource source, TableData target) {
+    Deadline until = Deadline.after(STEP_DURATION);
+    if (!source.prepare(until)) {
+      return repeatedWork();
+    }
+    int before = verifiedParts;
+    try {
+      while (verifiedParts < source.parts() && (verifiedParts == before || !until.hasPassed())) {
+        source.verify(verifiedParts);
+        verifiedParts++;
+      }
+    } finally {
+      if (verifiedParts > before && verifiedParts < source.parts()) {
+        long items = source.estimatedItems() * verifiedParts / source.parts();
+        save(
+            status()
+                .withActivity(status().activity().at(items, 0))
+                .withVerifiedParts(verifiedParts));
+      }
+    }
+    if (verifiedParts < source.parts()) {
+      return CONTINUE;
+    }
+    if (status().activity().phase() != Phase.COPYING) {
+      save(
+          status()
+              .withActivity(Activity.begin(Phase.COPYING, source.estimatedItems(), context.now()))
+              .withCheckpoint(status().checkpoint(), source.fingerprint()));
+    }
+    context.onStep().accept(BackupStep.VERIFIED);
+    yieldTo(target.copy().instance());
+    cursor = new SourceCursor(source, status().checkpoint());
+    loadedItems = status().checkpoint().items();
+    loader = new BatchLoader(target, source.repeatsKeys(), helpers(), status().checkpoint());
+    return CONTINUE;
+  }
+
+  private Step load(SourceCursor cursor, BatchLoader loader, TableData target) {
+    try {
+      loader.load(
+          cursor,
+          Deadline.after(context.checkpointInterval()),
+          () -> context.onStep().accept(BackupStep.BATCH_LOADED));
+    } catch (RuntimeException e) {
+      if (!loader.loaded().equals(status().checkpoint())) {
+        checkpoint(loader, target);
+      }
+      throw e;
+    }
+    checkpoint(loader, target);
+    context.onStep().accept(BackupStep.CHECKPOINTED);
+    if (!cursor.isExhausted()) {
+      return CONTINUE;
+    }
+    flush(target.copy());
+    save(status().withActivity(status().activity().in(Phase.ACTIVATING)));
+    TableDefinition table = target.copy().definition();
+    String saved = job().get(BackupJob.Parameter.SETTINGS);
+    if (saved != null) {
+      table =
+          RecoveredTable.withSettings(
+              table, TableDocument.decode(Bytes.utf8(saved)), context.now());
+    }
+    List<IndexDefinition> indexes =
+        table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
+    context.control().sizes().invalidate(table.id());
+    LocatedTable active =
+        alter(
+            target.copy(),
+            table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
+    context.tables().update(active.stored(), active.instance());
+    context.onStep().accept(BackupStep.ACTIVATED);
+    return completeActivated();
+  }
+
+  private Step completeActivated() {
+    job()
+        .table()
+        .setting(RestoreSummary.ORIGIN)
+        .ifPresent(
+            lost ->
+                new Metadata(context.registry())
+                    .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
+    return complete();
+  }
+
+  /** An attempt that finds the table complete flushes again, because the result is not stored. */
+  private void flush(LocatedTable table) {
+    warning = new TableData(context.backends(), table).flush().note().orElse("");
+  }
+
+  @Override
+  String warning() {
+    return warning;
+  }
+
+  private void checkpoint(BatchLoader loader, TableData target) {
+    SourceCursor.Checkpoint loaded = loader.loaded();
+    raiseWatermark(target, loaded.items());
+    save(
+        status()
+            .withActivity(status().activity().at(loaded.items(), loaded.bytes()))
+            .withCheckpoint(loaded, status().fingerprint()));
+  }
+
+  private void raiseWatermark(TableData target, long items) {
+    Watermark watermark = target.watermark("restore", job().id());
+    if (watermark.value() < loadedItems || !target.commit(List.of(watermark.raiseTo(items)))) {
+      throw new BackupException(
+          "The database of '"
+              + target.copy().instance()
+              + "' has lost items that the job had written. Start the job again.");
+    }
+    loadedItems = items;
+  }
+
+  private LocatedTable alter(LocatedTable table, TableDefinition definition) {
+    return context.tables().locator().alter(table, definition, TableData.defaultDeadline());
+  }
+
+  @Override
+  boolean rollBack() {
+    if (hasActiveIntent()) {
+      throw new TransientException("The table is still being created or deleted.");
+    }
+    Optional<LocatedTable> table = context.locate(job().table());
+    if (table.isPresent() && table.get().definition().status() != TableStatus.CREATING) {
+      flush(table.get());
+      return false;
+    }
+    table.ifPresent(
+        partial ->
+            context.control().lifecycle().delete(BackupContext.toInfo(partial), context.now()));
+    return true;
+  }
+
+  @Override
+  public void close() {
+    slots.release(this);
+    instanceSlot.close();
+    if (source != null) {
+      source.close();
+    }
+    if (cursor != null) {
+      cursor.close();
+    }
+  }
+}

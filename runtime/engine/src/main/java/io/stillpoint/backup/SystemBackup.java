@@ -1,0 +1,68 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Makes the backup that a table with point-in-time recovery leaves when it is deleted. It copies
+ * nothing: its manifest lists no files, and names the end of the table's archive instead.
+ */
+record SystemBackup(BackupContext context, BackupService service)
+    implements TableLifecycle.FinalBackup {
+  private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(1);
+
+  @Override
+  public boolean complete(LocatedTable sealed, Deadline deadline) {
+    try {
+      return service
+          .storeCalls()
+          .call(deadline, () -> write(sealed))
+          .orElseThrow(() -> new BackupException("The backup store is slow.", true, null));
+    } catch (BackupException e) {
+      throw new TransientException(
+          "The table's last writes are not in the backup store yet. "
+              + e.getMessage()
+              + " To delete the table without them, disable its point-in-time recovery.",
+          e);
+    }
+  }
+
+  private boolean write(LocatedTable sealed) {
+    RecoveryWindow window = service.continuous().finish(sealed.definition()).orElse(null);
+    if (window == null) {
+      return false;
+    }
+    TableDefinition table = window.table().withStatus(TableStatus.ACTIVE, null);
+    Instant time = window.latest();
+    SpaceSize size =
+        new TableData(context.backends(), sealed)
+            .measure(Spaces.ITEMS, Deadline.after(MEASURE_TIMEOUT))
+            .orElse(new SpaceSize(0, 0));
+    BackupJob job =
+        service
+            .withLocation(BackupJob.create(BackupJob.Kind.BACKUP, table, time, 0, time))
+            .with(Parameter.NAME, table.name() + BackupInfo.SYSTEM_SUFFIX);
+    BackupInfo.Origin origin =
+        new BackupInfo.Origin(
+            "archive", BackupInfo.Consistency.SNAPSHOT, window.source(time), false, time, null);
+    BackupInfo info = job.describe(table, origin, size.entries(), size.bytes());
+    context.store(job).put(info.folder() + Manifest.FILE, new Manifest(info, List.of()).encode());
+    context.catalog().add(job.require(Parameter.STORE), info);
+    return true;
+  }
+}

@@ -1,0 +1,71 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.verify.Verification;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the last verification of each table, and that of its archive, in the metadata store.
+ * Methods block and fail as those of {@link NameRegistry} do. Thread-safe.
+ */
+public record Verifications(NameRegistry registry) {
+  private static final String COLLECTION = "verification";
+
+  /** Returns the results of all tables, including those deleted since the last purge. */
+  public List<Verification> list() {
+    return new Metadata(registry).list(COLLECTION, "", Verifications::decode);
+  }
+
+  Optional<Verification> find(TableId table, boolean archive) {
+    return new Metadata(registry).get(COLLECTION, key(table, archive)).map(Verifications::decode);
+  }
+
+  private static Verification decode(VersionedRow row) {
+    return Verification.read(JsonFields.parse(row.value()));
+  }
+
+  void put(Verification result) {
+    Metadata metadata = new Metadata(registry);
+    String key = key(result.table(), result.archive());
+    Bytes value = result.write(new JsonWriter()).toBytes();
+    metadata
+        .get(COLLECTION, key)
+        .ifPresentOrElse(
+            row ->
+                metadata.call(
+                    (store, deadline) ->
+                        store.keyValues().update(COLLECTION, key, row.revision(), value, deadline)),
+            () -> metadata.add(COLLECTION, key, value));
+  }
+
+  void delete(TableId table, boolean archive) {
+    new Metadata(registry).delete(COLLECTION, key(table, archive));
+  }
+
+  /** Deletes the results of deleted tables. */
+  void purge() {
+    List<Verification> results = list();
+    Set<TableId> tables =
+        registry.listAll(TableData.defaultDeadline()).stream()
+            .map(TableRegistration::table)
+            .collect(Collectors.toSet());
+    results.stream()
+        .filter(result -> !tables.contains(result.table()))
+        .forEach(result -> delete(result.table(), result.archive()));
+  }
+
+  private static String key(TableId table, boolean archive) {
+    return table + (archive ? "/archive" : "");
+  }
+}

@@ -1,0 +1,238 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.JobStatus.Activity;
+import io.stillpoint.backup.continuous.ArchiveCheck;
+import io.stillpoint.backup.continuous.ContinuousBackups;
+import io.stillpoint.backup.files.SourceCursor.Checkpoint;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.verify.Check;
+import io.stillpoint.backup.verify.TableCheck;
+import io.stillpoint.backup.verify.Verification;
+import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Verifies a table and then, if requested, its archive. It resumes from the queue's checkpoint. */
+final class VerifyHandler extends BackupJobHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(VerifyHandler.class);
+
+  private final ContinuousBackups archives;
+  private final JobSlots heap;
+  private final Slots.Slot slot;
+  private final Verifications results;
+  private @Nullable Check check;
+  private Verification result;
+  private String position = "";
+  private long scanOrderSince;
+  private long steps;
+  private Countdown nextRead;
+
+  VerifyHandler(
+      BackupContext context,
+      ExecutorService helpers,
+      BackupJob job,
+      ContinuousBackups archives,
+      JobSlots heap,
+      Bytes checkpoint) {
+    super(context, helpers, job);
+    this.archives = archives;
+    this.heap = heap;
+    slot = context.backends().slots().forJob(() -> "verification of " + job.table().name());
+    results = new Verifications(context.registry());
+    nextRead = context.backends().clock().after(Duration.ZERO);
+    result = Verification.start(job.table().id(), false, context.now());
+    if (!checkpoint.isEmpty()) {
+      JsonFields in = JsonFields.parse(checkpoint);
+      result = Verification.read(in.child("result"));
+      position = in.text("position");
+      scanOrderSince = in.number("scanOrderSince");
+      steps = position.isEmpty() ? 0 : in.number("steps");
+    }
+  }
+
+  @Override
+  Bytes position() {
+    JsonWriter out = new JsonWriter().object().member("position", position).member("steps", steps);
+    return result
+        .write(out.member("scanOrderSince", scanOrderSince).name("result"))
+        .endObject()
+        .toBytes();
+  }
+
+  @Override
+  Step advance() {
+    if (!nextRead.hasPassed()) {
+      return new Step.Throttled(nextRead.remaining());
+    }
+    LocatedTable table =
+        context
+            .locate(job().table())
+            .orElseThrow(() -> new BackupException("The table was deleted."));
+    if (!heap.tryAcquire(this, table.instance(), 1)) {
+      return waitForTurn("Waiting for another verification.");
+    } else if (!slot.tryAcquire(table.instance())) {
+      return waitForTurn(Slots.waitReason(table.instance()));
+    }
+    long total =
+        context
+            .control()
+            .sizes()
+            .of(BackupContext.toInfo(table))
+            .map(sizes -> sizes.items().entries())
+            .orElse(0L);
+    yieldTo(table.instance());
+    Check.State state =
+        run(open(table.definition(), total), new TableData(context.backends(), table));
+    if (state == Check.State.WAITING) {
+      slot.close();
+      return waitFor("Waiting for the recovery archive to catch up.");
+    }
+    saveProgress(total);
+    return state == Check.State.DONE ? finish(table.definition()) : CONTINUE;
+  }
+
+  private Check open(TableDefinition table, long total) {
+    // A position is meaningless once a swap has changed the scan order.
+    if (table.lineage().scanOrderSince() != scanOrderSince
+        || (check == null && position.isEmpty())) {
+      scanOrderSince = table.lineage().scanOrderSince();
+      restart(result.archive());
+    }
+    if (check == null) {
+      check =
+          result.archive()
+              ? new ArchiveCheck(
+                  context.control().changeLogs(), context.stores().store(), archives, total, result)
+              : new TableCheck(
+                  job().table(), job().get(Parameter.REPAIR) != null, result, position);
+    }
+    return check;
+  }
+
+  private void restart(boolean archive) {
+    closeCheck();
+    position = "";
+    result = Verification.start(job().table().id(), archive, context.now());
+  }
+
+  /** Works for one step, or until it has read a second's worth of entries. */
+  private Check.State run(Check check, TableData data) {
+    String override = job().get(Parameter.RATE);
+    long limited = override == null ? context.stores().settings().rate() : Long.parseLong(override);
+    long rate = limited == 0 ? Integer.MAX_VALUE : Math.min(limited, Integer.MAX_VALUE);
+    Countdown start = context.backends().clock().after(Duration.ZERO);
+    Deadline until = Deadline.after(STEP_DURATION);
+    long before = check.entriesRead();
+    Check.State state = Check.State.MORE;
+    try {
+      while (state == Check.State.MORE
+          && check.entriesRead() - before < rate
+          && !until.hasPassed()) {
+        state = check.step(data, (int) (rate - (check.entriesRead() - before)), until);
+        steps += state == Check.State.WAITING ? 0 : 1;
+      }
+    } catch (StaleRevisionException e) {
+      // The next step reads the new definition. A swap's write pause may need a moment to end.
+      Wait.pause(Slots.RETRY_DELAY);
+    }
+    nextRead =
+        new Countdown(
+            start.clock(),
+            start.nanoTime() + STEP_DURATION.toNanos() * (check.entriesRead() - before) / rate);
+    result = check.result();
+    position = check.position();
+    return state;
+  }
+
+  private void saveProgress(long total) {
+    Activity last = status().activity();
+    boolean continues = last.phase() == JobStatus.Phase.VERIFYING && last.items() <= result.items();
+    JobStatus next =
+        status()
+            .withActivity(
+                new Activity(
+                    JobStatus.Phase.VERIFYING,
+                    continues ? last.started() : context.now(),
+                    result.items(),
+                    0,
+                    total));
+    // No attempt resumes from this checkpoint. It shows whether the job gets further than before.
+    save(
+        steps > next.checkpoint().offset()
+            ? next.withCheckpoint(new Checkpoint(0, steps, 0, 0), "")
+            : next);
+  }
+
+  private Step finish(TableDefinition table) {
+    publish();
+    if (!ChangeLogSettings.of(table).hasRecovery()) {
+      results.delete(table.id(), true);
+    }
+    if (result.archive() || job().get(Parameter.ARCHIVE) == null) {
+      return complete();
+    }
+    restart(true);
+    return CONTINUE;
+  }
+
+  private void publish() {
+    results.put(result);
+    if (result.mismatches() > 0) {
+      LOG.warn(
+          "Job {} found {} mismatches in table '{}' and repaired {}; see table:verifications",
+          job().id(),
+          result.mismatches(),
+          job().table().name(),
+          result.repaired());
+    }
+  }
+
+  @Override
+  String warning() {
+    // The table's own result was stored before the check of its archive began.
+    Stream<Verification> earlier =
+        result.archive() ? results.find(result.table(), false).stream() : Stream.empty();
+    long unrepaired =
+        Stream.concat(earlier, Stream.of(result)).mapToLong(Verification::unrepaired).sum();
+    return unrepaired == 0 ? "" : "Mismatches found: " + unrepaired + "; see table:verifications.";
+  }
+
+  /** Keeps the mismatches of an unfinished check. Without any, it has proved nothing. */
+  @Override
+  boolean rollBack() {
+    if (result.unrepaired() > 0) {
+      publish();
+    }
+    return true;
+  }
+
+  private void closeCheck() {
+    if (check != null) {
+      check.close();
+      check = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    heap.release(this);
+    slot.close();
+    closeCheck();
+  }
+}

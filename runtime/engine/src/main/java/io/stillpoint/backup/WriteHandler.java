@@ -1,0 +1,282 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.JobStatus.Activity;
+import io.stillpoint.backup.JobStatus.Phase;
+import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.continuous.KnownTimelines;
+import io.stillpoint.backup.continuous.Predecessors;
+import io.stillpoint.backup.files.AmazonManifests;
+import io.stillpoint.backup.files.BackupInfo.Consistency;
+import io.stillpoint.backup.files.BackupInfo.Origin;
+import io.stillpoint.backup.files.DataFileWriter;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.files.Position;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.changelog.ChangeLog;
+import io.stillpoint.engine.item.write.WriteContributors;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.snapshot.OpenSnapshot;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableLineage;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a backup or export. A snapshot does not survive its server, so each attempt reads from the
+ * beginning.
+ */
+final class WriteHandler extends BackupJobHandler {
+  private static final long MIN_PAUSE_NANOS = 1_000_000;
+
+  private final ItemSources sources;
+  private final JobSlots slots;
+  private final BackupFolder folder;
+  private final String attempt;
+  private final Runnable onStarted;
+  private @Nullable DataFileWriter writer;
+  private @Nullable ItemSource source;
+  private @Nullable Supplier<StoredItem> input;
+  private Runnable closeInput = () -> {};
+  private @Nullable TableDefinition definition;
+  private @Nullable Origin origin;
+  private long items;
+  private long bytes;
+
+  WriteHandler(
+      BackupContext context,
+      ExecutorService helpers,
+      BackupJob job,
+      ItemSources sources,
+      JobSlots slots,
+      long generation,
+      Runnable onStarted) {
+    super(context, helpers, job);
+    this.onStarted = onStarted;
+    this.sources = sources;
+    this.slots = slots;
+    folder = new BackupFolder(context, job);
+    attempt = "g" + generation + "-" + UUID.randomUUID();
+  }
+
+  @Override
+  void onSaved() {
+    if (status().hasStarted()) {
+      onStarted.run();
+    }
+  }
+
+  @Override
+  Step advance() {
+    if (writer == null) {
+      Optional<Manifest> committed = folder.findCommitted();
+      if (committed.isPresent()) {
+        return finish(committed.get());
+      }
+      writer = prepareWriter();
+    }
+    if (input == null) {
+      if (!slots.tryAcquire(this)) {
+        return waitForTurn("Waiting for another backup or export.");
+      }
+      if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
+        return repeatedWork();
+      }
+      try {
+        long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
+        save(status().withActivity(new Activity(Phase.COPYING, context.now(), 0, 0, total)));
+      } catch (LimitExceededException e) {
+        slots.release(this);
+        return waitFor("Waiting for a snapshot permit: " + e.getMessage());
+      }
+      context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
+    }
+    boolean more = copy(Objects.requireNonNull(input), writer);
+    JobStatus next = status().withActivity(status().activity().at(items, bytes));
+    // No attempt resumes from this checkpoint. It shows whether the job gets further than before.
+    save(
+        items > next.checkpoint().items()
+            ? next.withCheckpoint(new SourceCursor.Checkpoint(0, items, items, bytes), "")
+            : next);
+    if (more) {
+      return repeatedWork();
+    }
+    closeInput.run();
+    Manifest manifest =
+        new Manifest(
+            job().describe(Objects.requireNonNull(definition), origin, items, bytes),
+            writer.finish());
+    context.onStep().accept(BackupStep.DATA_WRITTEN);
+    folder.publish(manifest, attempt, job().revision());
+    return finish(manifest);
+  }
+
+  private DataFileWriter prepareWriter() {
+    BackupStore store = context.writableStore(job());
+    // Confirm ownership after listing. The list then cannot contain the files of a successor.
+    List<BackupStore.StoredObject> abandoned = store.list(job().requireFolder());
+    save(status());
+    abandoned.forEach(object -> store.delete(object.key()));
+    if (job().kind() == BackupJob.Kind.EXPORT) {
+      store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);
+    } else {
+      SavedState.requireKeys(store);
+    }
+    return new DataFileWriter(
+        store, job().requireFolder(), attempt, context.stores().settings().gzipLevel(), helpers());
+  }
+
+  /** Opens the table and returns its estimated item count. */
+  private long openSnapshot() {
+    TableDefinition table = job().table();
+    LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
+    // Read before the snapshot opens, so that everything in it is older.
+    Predecessors predecessors =
+        job().kind() == BackupJob.Kind.BACKUP
+            ? new Predecessors(context.store(job()), table)
+            : null;
+    OpenSnapshot snapshot =
+        context
+            .snapshots()
+            .openForBackup(table.account(), table.name(), job().kind().label() + " " + job().id());
+    closeInput = snapshot::close;
+    yieldTo(located.instance());
+    input = () -> StoredItem.ofNullable(snapshot.next());
+    definition = snapshot.definition().withSwap(null, TableLineage.INITIAL);
+    if (!definition.id().equals(table.id())) {
+      throw tableDeleted();
+    }
+    WriteContributors.requireRestorableFromItems(definition);
+    origin =
+        new Origin(
+            context.properties(located.instance()).backend(),
+            snapshot.isLogical() ? Consistency.LOGICAL_COPY : Consistency.SNAPSHOT,
+            snapshot.marker(),
+            snapshot.keyOrdered(),
+            snapshot.openedAt(),
+            predecessors == null ? null : position(predecessors, definition, located.instance()));
+    return context
+        .control()
+        .sizes()
+        .of(BackupContext.toInfo(located))
+        .map(sizes -> sizes.items().entries())
+        .orElse(0L);
+  }
+
+  /** Returns the position of a snapshot that has just been opened. */
+  private Position position(Predecessors predecessors, TableDefinition table, String instance) {
+    Position next =
+        predecessors
+            .next(new StoreOwner(context.registry()).assignDeployment())
+            .withTimeline(
+                new KnownTimelines(context.backends(), context.registry()).current(instance));
+    return ChangeLogSettings.of(table).hasRecovery()
+        ? predecessors.besideArchive(
+            next, context.control().changeLogs().withLog(table, ChangeLog::endTime))
+        : next;
+  }
+
+  private BackupException tableDeleted() {
+    return new BackupException(
+        "Table '" + job().table().name() + "' was deleted before it could be read.");
+  }
+
+  private boolean prepareSource() {
+    if (source == null) {
+      source = sources.open(job());
+      closeInput = source::close;
+    }
+    return source.prepare(Deadline.after(STEP_DURATION));
+  }
+
+  private long openSource() {
+    ItemSource source = Objects.requireNonNull(this.source);
+    SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
+    closeInput = cursor::close;
+    input = cursor::next;
+    definition = job().table();
+    origin =
+        new Origin(
+            "archive",
+            Consistency.SNAPSHOT,
+            "",
+            false,
+            Instant.parse(job().get(Parameter.TIME)),
+            null);
+    return source.estimatedItems();
+  }
+
+  /** Copies items for one step, evenly spaced if the rate is limited. Returns false at the end. */
+  private boolean copy(Supplier<StoredItem> input, DataFileWriter writer) {
+    String override = job().get(Parameter.RATE);
+    long rate = override == null ? context.stores().settings().rate() : Long.parseLong(override);
+    long nanosPerItem = rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / rate;
+    long start = System.nanoTime();
+    long elapsed = 0;
+    for (long count = 1;
+        elapsed < STEP_DURATION.toNanos() && !Thread.currentThread().isInterrupted();
+        count++) {
+      StoredItem item = input.get();
+      if (item == null) {
+        return false;
+      }
+      writer.add(item);
+      items++;
+      bytes += item.size();
+      if (count * nanosPerItem - elapsed > MIN_PAUSE_NANOS) {
+        Wait.pause(Duration.ofNanos(count * nanosPerItem - elapsed));
+      }
+      elapsed = System.nanoTime() - start;
+    }
+    return true;
+  }
+
+  private Step finish(Manifest manifest) {
+    folder.writeManifests(manifest);
+    // A paused former owner must not list a backup that has been deleted since.
+    save(status());
+    folder.register(manifest);
+    return complete();
+  }
+
+  @Override
+  boolean rollBack() {
+    Optional<Manifest> complete = folder.findComplete();
+    complete.ifPresentOrElse(folder::register, () -> folder.deleteExcept(key -> false));
+    return complete.isEmpty();
+  }
+
+  @Override
+  void onFinished() {
+    folder.deletePublication();
+  }
+
+  @Override
+  public void close() {
+    slots.release(this);
+    closeInput.run();
+    // The runner retains the handler of a failed attempt, so drop the buffers.
+    writer = null;
+    input = null;
+    closeInput = () -> {};
+  }
+}

@@ -1,0 +1,75 @@
+package io.stillpoint.backup.admin;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.admin.Progress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Manages the backups of all accounts. A backup is identified by its ID, its ARN or a unique name.
+ * Methods that start a job return its ID for {@link Jobs}. Methods block and throw {@link
+ * AdminException}. Thread-safe.
+ */
+@org.osgi.annotation.versioning.ProviderType
+public interface Backups {
+  /**
+   * The numbers of catalog entries that a sync changed, and one message for each unusable folder.
+   */
+  record SyncSummary(int added, int removed, List<String> problems) {}
+
+  /**
+   * Describes an import of local files.
+   *
+   * @param path the absolute path of a file or directory on the server
+   * @param definition the JSON of a CreateTable request or a DescribeTable response; its table name
+   *     is ignored
+   * @param csvDelimiter null for DynamoDB JSON
+   * @param instance null for the configured placement
+   */
+  record ImportRequest(
+      String account,
+      String table,
+      Path path,
+      String definition,
+      Character csvDelimiter,
+      String instance) {}
+
+  /**
+   * Starts a backup, which has the ID of its job. {@code rate} is in items per second; 0 selects
+   * the configured limit.
+   */
+  String create(String account, String table, String name, long rate);
+
+  /** Returns all backups, oldest first. */
+  List<BackupSummary> list();
+
+  /**
+   * Checks every checksum of a backup and parses every item.
+   *
+   * @param progress called after each file
+   */
+  BackupSummary verify(String backup, Consumer<Progress> progress);
+
+  /**
+   * Starts restoring a backup to a new table of the backup's account. A null instance selects the
+   * configured placement.
+   */
+  String restore(String backup, String table, String instance);
+
+  /** Deletes a backup. A job removes its files. */
+  void delete(String backup);
+
+  /** Makes the catalog match the store, without changing the store. */
+  SyncSummary sync();
+
+  /** Starts importing files into a new table. */
+  String importTable(ImportRequest request);
+
+  /**
+   * Returns the local folders that backups and exports write to, which may not exist yet. Leaves
+   * out read-only buckets, since those can serve imports.
+   */
+  List<Path> folders();
+}

@@ -1,0 +1,131 @@
+package io.stillpoint.backup.admin;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Jobs;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores from the backup store alone (BKP-8). Methods block and throw {@link AdminException}.
+ * Thread-safe.
+ */
+@org.osgi.annotation.versioning.ProviderType
+public interface DisasterRecovery {
+  /**
+   * Describes an archive for point-in-time recovery.
+   *
+   * @param id names it in {@link #restoreToTime} and {@link Request#sources}
+   * @param earliest the first restorable time; like {@code latest}, null if the archive is damaged
+   * @param problem why the archive is of limited use, or empty
+   */
+  record Archive(
+      String account,
+      String table,
+      String id,
+      @Nullable Instant earliest,
+      @Nullable Instant latest,
+      String folder,
+      String problem) {}
+
+  /**
+   * Selects what to recover.
+   *
+   * @param deployment the ID of a saved state; null if there is only one candidate
+   * @param instance null for each table's former instance, or else the configured placement
+   * @param masterKey the absolute path of the lost master key; null to try this server's
+   * @param unlisted whether to include the tables that the deployment did not have at its last save
+   * @param sources the IDs of the backups and archives that the operator has chosen, at most one
+   *     for each table name
+   */
+  record Request(
+      @Nullable String deployment,
+      @Nullable String instance,
+      @Nullable Path masterKey,
+      boolean unlisted,
+      Set<String> sources) {
+    /** Creates a request that chooses no source. */
+    public Request(
+        @Nullable String deployment,
+        @Nullable String instance,
+        @Nullable Path masterKey,
+        boolean unlisted) {
+      this(deployment, instance, masterKey, unlisted, Set.of());
+    }
+  }
+
+  /** What recovery does with a table or key. BLOCKED makes it incomplete; SKIP does not. */
+  enum Action {
+    RESTORE,
+    RESTORING,
+    RESTORED,
+    SKIP,
+    BLOCKED
+  }
+
+  /**
+   * The plan for one table. Strings are empty where they do not apply.
+   *
+   * @param source the folder of the backup or archive
+   * @param time the time of the data, or null
+   * @param settings the names of the settings that a DynamoDB restore would leave out
+   * @param pausedTtl the TTL attribute, while TTL awaits {@link #resumeTtl}
+   * @param job the ID for {@link Jobs}, while RESTORING
+   */
+  record TableStep(
+      String account,
+      String table,
+      Action action,
+      String source,
+      @Nullable Instant time,
+      String instance,
+      List<String> settings,
+      String pausedTtl,
+      String job,
+      String note) {}
+
+  /** The plan for one access key. */
+  record KeyStep(String name, Action action, String note) {}
+
+  /** What remains to do. The deployment and its last save are null if the store has no state. */
+  record Plan(
+      @Nullable String deployment,
+      @Nullable Instant saved,
+      List<TableStep> tables,
+      List<KeyStep> keys) {}
+
+  /** Returns the archives of all accounts, including those of deleted tables. */
+  List<Archive> archives();
+
+  /** Returns the archives of all tables that have had a name, oldest first. */
+  List<Archive> archives(String account, String table);
+
+  /** Returns the sorted ACCOUNT/TABLE names of the archives, without reading them. */
+  List<String> archivedTables();
+
+  /**
+   * Starts a restore as RestoreTableToPointInTime does, and returns the ID of its job.
+   *
+   * @param time null for the latest restorable time
+   * @param archive the ID of the archive to use; null for that of the table's current history
+   * @param instance null for the configured placement
+   */
+  String restoreToTime(
+      String account,
+      String table,
+      @Nullable Instant time,
+      @Nullable String archive,
+      String target,
+      @Nullable String instance);
+
+  /** Compares the store with this server, and changes nothing. */
+  Plan plan(Request request);
+
+  /** Starts the restores of the plan, and restores its keys. Replaces nothing; may be repeated. */
+  Plan start(Request request);
+
+  /** Enables TTL on the RESTORED tables that had it, which deletes their expired items. */
+  void resumeTtl(Request request);
+}

@@ -1,0 +1,47 @@
+package io.stillpoint.backup.admin;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Jobs;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Verifies tables while they serve. Methods block and throw {@link AdminException}. Thread-safe.
+ */
+@org.osgi.annotation.versioning.ProviderType
+public interface TableVerifier {
+  /**
+   * The result of a table's last verification, or of its last comparison with its archive.
+   *
+   * @param scope {@code table} or {@code archive}
+   * @param time when it started
+   * @param mismatches the number of all mismatches, including the repaired ones
+   * @param findings describes up to 100 mismatches; contains item keys, so it must not be logged
+   */
+  record Summary(
+      String account,
+      String table,
+      String scope,
+      Instant time,
+      long items,
+      long mismatches,
+      long repaired,
+      List<String> findings) {
+    /** Returns the number of mismatches that remain. */
+    public long unrepaired() {
+      return mismatches - repaired;
+    }
+  }
+
+  /**
+   * Starts a verification, and returns the ID of its job for {@link Jobs}.
+   *
+   * @param archive whether to compare the table with its recovery archive too
+   * @param repair whether to rewrite wrong derived entries
+   * @param rate in entries per second; 0 selects the configured limit
+   */
+  String start(String account, String table, boolean archive, boolean repair, long rate);
+
+  /** Returns the last results of the existing tables of all accounts, ordered by table name. */
+  List<Summary> list();
+}

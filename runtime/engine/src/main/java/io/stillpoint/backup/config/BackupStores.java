@@ -1,0 +1,156 @@
+package io.stillpoint.backup.config;
+
+import static java.util.Objects.requireNonNull;
+
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.DirectoryStore;
+import io.stillpoint.backup.store.S3Connector;
+import io.stillpoint.engine.backend.OptionalBundle;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.config.ConfigurationStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the current backup settings and opens the stores that they name. Thread-safe.
+ *
+ * <p>An invalid configuration leaves the previous one in effect. If there is none, methods throw
+ * {@link BackupException} instead of using a store that the operator did not choose.
+ */
+@Component(service = BackupStores.class, configurationPid = BackupSettings.PID)
+public final class BackupStores {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupStores.class);
+
+  private final Path dataFolder;
+  private final S3Connector s3;
+  private final ConfigurationStatus status;
+  private volatile @Nullable BackupSettings settings;
+  private volatile String problem = "";
+
+  @Activate
+  public BackupStores(BundleContext context, Map<String, ?> configuration) {
+    this(
+        Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), ".")),
+        configuration,
+        onFirstUse(context),
+        context);
+  }
+
+  private BackupStores(
+      Path dataFolder,
+      Map<String, ?> configuration,
+      S3Connector s3,
+      @Nullable BundleContext context) {
+    status = new ConfigurationStatus(context, BackupSettings.PID);
+    this.dataFolder = dataFolder;
+    this.s3 = s3;
+    configure(configuration);
+  }
+
+  private static S3Connector onFirstUse(BundleContext context) {
+    var bundle = new OptionalBundle<>(context, OptionalBundle.AWS, S3Connector.class);
+    return address -> {
+      try {
+        return bundle.service().connect(address);
+      } catch (IOException e) {
+        throw new BackupException(Throwables.message(e), e.getCause() == null, e);
+      }
+    };
+  }
+
+  /** Creates the stores without OSGi. The connector may be null if no location is on S3. */
+  public static BackupStores of(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
+    return new BackupStores(dataFolder, configuration, s3, null);
+  }
+
+  @Modified
+  public void configure(Map<String, ?> configuration) {
+    try {
+      BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
+      settings = parsed;
+      problem = "";
+      status.accepted(Optional.empty());
+    } catch (IllegalArgumentException e) {
+      problem = BackupSettings.FILE + " was rejected: " + e.getMessage() + ".";
+      LOG.error("{}", problem);
+      status.rejected(Throwables.message(e));
+    }
+  }
+
+  @Deactivate
+  void close() {
+    status.close();
+  }
+
+  /** Returns why the latest configuration was rejected, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
+  public BackupSettings settings() {
+    if (settings == null) {
+      throw new BackupException(problem, true, null);
+    }
+    return settings;
+  }
+
+  /**
+   * Returns the currently configured backup store. Callers should not keep it beyond one operation.
+   */
+  public BackupStore store() {
+    return openStore(settings());
+  }
+
+  /** Returns the backup store, provided that it still has the given {@link StoreLocation#text}. */
+  public BackupStore store(String location) {
+    BackupSettings configured = settings();
+    StoreLocation current = configured.store();
+    if (!current.text().equals(location)) {
+      throw new BackupException(
+          "The job uses the store '"
+              + location
+              + "', but this server is configured for '"
+              + current.text()
+              + "'.",
+          true,
+          null);
+    }
+    return openStore(configured);
+  }
+
+  private BackupStore openStore(BackupSettings from) {
+    return new EncryptedStore(open(from.store()), from.encryptionKeys(), from.allowUnencrypted());
+  }
+
+  /** Returns a bucket that the operator has opened to an account. */
+  public BackupStore bucket(String account, String name) {
+    BackupSettings.Bucket bucket = settings().buckets().get(name);
+    if (bucket == null || !bucket.accounts().contains(account)) {
+      throw new BackupException(
+          "The bucket '"
+              + name
+              + "' is not configured for this account. The operator can add it to "
+              + BackupSettings.FILE
+              + ".");
+    }
+    return open(bucket.location());
+  }
+
+  private BackupStore open(StoreLocation location) {
+    return location.s3() == null
+        ? new DirectoryStore(requireNonNull(location.directory()))
+        : s3.connect(location.s3());
+  }
+}

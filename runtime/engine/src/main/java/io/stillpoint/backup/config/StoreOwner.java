@@ -1,0 +1,133 @@
+package io.stillpoint.backup.config;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets only one copy of a deployment write to a backup store. Copies have the same table IDs, so
+ * they would mix their archives and delete each other's backups.
+ *
+ * <p>The owner keeps replacing a numbered token, first in its metadata store and then in the backup
+ * store. A copy of the metadata store soon lacks the backup store's token. So does a restored one,
+ * and only the operator can tell the two apart. Thread-safe; methods block.
+ */
+public final class StoreOwner {
+  /** The collection of the metadata store that has the deployment's ID and token. */
+  public static final String COLLECTION = "deployment";
+
+  private static final String TOKEN = "token";
+  private static final String TOKEN_FORMAT = "%018d %s";
+  private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
+
+  private final NameRegistry registry;
+  private final Metadata metadata;
+
+  /** Null unless the last check has passed. */
+  private volatile @Nullable Countdown recheck;
+
+  public StoreOwner(NameRegistry registry) {
+    this.registry = registry;
+    metadata = new Metadata(registry);
+  }
+
+  /** Returns the deployment's ID, once it has one. */
+  public Optional<String> deployment() {
+    return metadata.get(COLLECTION, "id").map(row -> row.value().utf8());
+  }
+
+  /** Like {@link #deployment}, but assigns a random ID if necessary. */
+  public String assignDeployment() {
+    if (deployment().isEmpty()) {
+      metadata.add(COLLECTION, "id", Bytes.utf8(UUID.randomUUID().toString()));
+    }
+    return deployment().orElseThrow();
+  }
+
+  /**
+   * Checks that no other copy has written to a store. A success counts for five seconds, and for as
+   * long as the metadata store is unavailable.
+   *
+   * @throws BackupException retryable, if another copy has written or the store fails
+   */
+  public void require(BackupStore store) {
+    Countdown due = recheck;
+    if (due != null && !due.hasPassed()) {
+      return;
+    }
+    try {
+      deployment().ifPresent(id -> verifiedToken(store, id));
+    } catch (StorageException | ServiceException e) {
+      if (due == null) {
+        throw e;
+      }
+    }
+    recheck = registry.clock().after(RECHECK_INTERVAL);
+  }
+
+  /** Replaces the token, which excludes all copies made so far. Fails as {@link #require} does. */
+  public void renew(BackupStore store, String deployment) {
+    VersionedRow row = verifiedToken(store, deployment).orElse(null);
+    long number = row == null ? 1 : numberOf(row.value().utf8()) + 1;
+    Bytes next = Bytes.utf8(TOKEN_FORMAT.formatted(number, UUID.randomUUID()));
+    try {
+      metadata.call(
+          (rows, deadline) ->
+              row == null
+                  ? rows.keyValues().create(COLLECTION, TOKEN, next, deadline)
+                  : rows.keyValues().update(COLLECTION, TOKEN, row.revision(), next, deadline));
+      store.put(fileOf(deployment), next);
+    } catch (StaleRevisionException e) {
+      // Another server of this deployment has renewed it.
+    }
+  }
+
+  private Optional<VersionedRow> verifiedToken(BackupStore store, String deployment) {
+    // The file first: the row is then at least as new, unless another copy wrote the file.
+    String stored = read(store, fileOf(deployment));
+    Optional<VersionedRow> row = metadata.get(COLLECTION, TOKEN);
+    String own = row.map(found -> found.value().utf8()).orElse("");
+    if (!stored.isEmpty() && !stored.equals(own) && numberOf(stored) >= numberOf(own)) {
+      recheck = null;
+      throw new BackupException(
+          ("Backups and archives have stopped: the home instance was restored, or another copy of"
+                  + " this deployment has used the backup store. To resume, stop any copy and delete"
+                  + " %s* in %s. If this server is the copy, set another store= in %s instead.")
+              .formatted(fileOf(deployment), store, BackupSettings.FILE),
+          true,
+          null);
+    }
+    return row;
+  }
+
+  /** Returns an empty string if the file is absent or damaged. */
+  private static String read(BackupStore store, String file) {
+    try {
+      return store.get(file).map(Bytes::utf8).filter(text -> text.matches("\\d{18} .+")).orElse("");
+    } catch (BackupException e) {
+      if (e.isRetryable()) {
+        throw e;
+      }
+      return "";
+    }
+  }
+
+  private static long numberOf(String token) {
+    return token.isEmpty() ? 0 : Long.parseLong(token.substring(0, token.indexOf(' ')));
+  }
+
+  private static String fileOf(String deployment) {
+    return "deployments/" + deployment + ".owner";
+  }
+}

@@ -1,0 +1,186 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.ChecksummedJson;
+import io.stillpoint.backup.files.Position;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The manifest of one uninterrupted history of a table.
+ *
+ * @param id the start time in epoch milliseconds and a random suffix
+ * @param version increases with each update
+ * @param table DELETING once the archive is {@linkplain #isFinal final}
+ * @param latest the cycles hold every write before this time, and no such write can still commit
+ * @param cycles at least one, oldest first; stored under the name "generations"
+ * @param position that of the latest time; null until this version has continued the archive
+ * @param clockFaults the periods whose times do not tell what the table held
+ */
+record Archive(
+    String id,
+    long version,
+    TableDefinition table,
+    Instant latest,
+    List<Cycle> cycles,
+    @Nullable Position position,
+    ClockFaults clockFaults)
+    implements RestoreSource {
+  static final String ROOT = "continuous/";
+  static final String MANIFEST = "archive.json";
+  private static final int FORMAT = 1;
+
+  /** How long files outlive the recovery period, so that a running restore can finish. */
+  private static final Duration GRACE = Duration.ofDays(1);
+
+  static Archive start(TableDefinition table, Instant now, Position position) {
+    return new Archive(
+        now.toEpochMilli() + "-" + UUID.randomUUID(),
+        0,
+        open(table),
+        now,
+        List.of(Cycle.start(now)),
+        position,
+        ClockFaults.NONE);
+  }
+
+  Archive at(Position newPosition) {
+    return new Archive(id, version, table, latest, cycles, newPosition, clockFaults);
+  }
+
+  @Override
+  public Instant time() {
+    return latest;
+  }
+
+  @Override
+  public boolean hasData() {
+    return cycleAt(latest) >= 0;
+  }
+
+  /** Returns the definition for an archive that is not final. */
+  static TableDefinition open(TableDefinition table) {
+    return table.status() == TableStatus.DELETING
+        ? table.withStatus(TableStatus.ACTIVE, null)
+        : table;
+  }
+
+  /**
+   * Returns whether the latest time has every write of a deleted table. Its system backup refers to
+   * that time.
+   */
+  boolean isFinal() {
+    return table.status() == TableStatus.DELETING;
+  }
+
+  static String tableFolder(String account, String table) {
+    return ROOT + account + "/" + table + "/";
+  }
+
+  @Override
+  public String folder() {
+    return tableFolder(table.account(), table.name()) + id + "/";
+  }
+
+  Cycle newest() {
+    return cycles.get(cycles.size() - 1);
+  }
+
+  /** Returns empty until the first base is usable, and after the whole archive has expired. */
+  Optional<RecoveryWindow> window(Instant now) {
+    Instant earliest = Collections.max(List.of(cycles.get(0).ready(), periodStart(now)));
+    return earliest.isAfter(latest)
+        ? Optional.empty()
+        : Optional.of(new RecoveryWindow(folder(), table, earliest, latest));
+  }
+
+  private Instant periodStart(Instant now) {
+    Instant start =
+        now.minus(Duration.ofDays(ChangeLogSettings.of(table).recoveryDays()))
+            .truncatedTo(ChronoUnit.MILLIS);
+    if (isFinal() && start.isAfter(latest)) {
+      return Collections.max(List.of(latest, now.minus(BackupInfo.SYSTEM_RETENTION)));
+    }
+    return start;
+  }
+
+  boolean isExpired(Instant now) {
+    return latest.isBefore(periodStart(now).minus(GRACE));
+  }
+
+  /** Returns a mutable list of the cycles that the recovery period still needs. */
+  List<Cycle> retained(Instant now) {
+    return new ArrayList<>(
+        cycles.subList(Math.max(0, cycleAt(periodStart(now).minus(GRACE))), cycles.size()));
+  }
+
+  /** Returns the index of the newest cycle whose base serves a time, or -1. */
+  int cycleAt(Instant time) {
+    return (int) cycles.stream().takeWhile(each -> !each.ready().isAfter(time)).count() - 1;
+  }
+
+  void publish(BackupStore store) {
+    store.put(folder() + MANIFEST, write(new JsonWriter()).toBytes());
+  }
+
+  /**
+   * Reads the manifest in a folder, or returns empty if there is none.
+   *
+   * @throws BackupException if it is damaged, belongs elsewhere or has an unknown format
+   */
+  static Optional<Archive> load(BackupStore store, String folder) {
+    try {
+      Optional<Archive> archive =
+          store.get(folder + MANIFEST).map(JsonFields::parse).map(Archive::read);
+      if (archive.isPresent() && !archive.get().folder().equals(folder)) {
+        throw new IllegalArgumentException("it belongs to another folder");
+      }
+      return archive;
+    } catch (IllegalArgumentException e) {
+      throw new BackupException(
+          "Cannot read " + folder + MANIFEST + ": " + e.getMessage(), false, e);
+    }
+  }
+
+  JsonWriter write(JsonWriter out) {
+    JsonWriter body = new JsonWriter().object().member("id", id).member("version", version);
+    if (position != null) {
+      position.write(body);
+    }
+    clockFaults.write(body);
+    body.member("table", TableDocument.encode(table).utf8())
+        .member("latest", latest.toString())
+        .name("generations")
+        .array();
+    cycles.forEach(cycle -> cycle.write(body));
+    return ChecksummedJson.write(out, FORMAT, body.endArray().endObject().toBytes());
+  }
+
+  static Archive read(JsonFields envelope) {
+    JsonFields in = ChecksummedJson.read(envelope, FORMAT);
+    return new Archive(
+        in.text("id"),
+        in.number("version"),
+        TableDocument.decode(Bytes.utf8(in.text("table"))),
+        in.time("latest"),
+        in.children("generations").stream().map(Cycle::read).toList(),
+        Position.read(in),
+        ClockFaults.read(in));
+  }
+}

@@ -1,0 +1,91 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.format.table.ChangeLogSettings;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the files that no recovery period needs any more, including those of deleted tables. */
+final class ArchiveCleaner {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveCleaner.class);
+
+  private ArchiveCleaner() {}
+
+  /**
+   * Cleans every archive in a store.
+   *
+   * @param active the folders of archives that still grow, however far they trail
+   */
+  static void clean(BackupStore store, Set<String> active, Instant now) {
+    // The recovery period of a lost deployment's tables stops at its last save.
+    Map<TableId, Instant> lastSeen = new HashMap<>();
+    List<SavedState> states = SavedState.loadAll(store);
+    for (SavedState state : states) {
+      state.tables().forEach(table -> lastSeen.put(table.id(), state.time()));
+    }
+    Set<TableId> stalled = stalledTables(store, states, now);
+    for (String folder : store.folders(Archive.ROOT, 3)) {
+      try {
+        Archive.load(store, folder)
+            .ifPresent(
+                archive ->
+                    clean(
+                        store,
+                        archive,
+                        archive.isExpired(now)
+                            && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
+                            && !stalled.contains(archive.table().id())
+                            && !active.contains(folder)));
+      } catch (BackupException e) {
+        LOG.warn("Cannot delete the expired files of {}: {}", folder, e.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Returns the tables that have recovery enabled, but no archive within its period. Their instance
+   * is lost, or a clock is wrong, so their expired archives have their latest data.
+   */
+  private static Set<TableId> stalledTables(
+      BackupStore store, List<SavedState> states, Instant now) {
+    Set<TableId> stalled =
+        states.stream()
+            .flatMap(state -> state.tables().stream())
+            .filter(
+                table ->
+                    table.definition() != null
+                        && ChangeLogSettings.of(table.definition()).hasRecovery())
+            .map(SavedState.Table::id)
+            .collect(Collectors.toCollection(HashSet::new));
+    Listing.archives(store).sources().stream()
+        .filter(archive -> archive.window(now).isPresent())
+        .forEach(archive -> stalled.remove(archive.table().id()));
+    return stalled;
+  }
+
+  private static void clean(BackupStore store, Archive archive, boolean expired) {
+    String oldest = archive.folder() + archive.cycles().get(0).started();
+    store.folders(archive.folder()).stream()
+        .filter(cycle -> expired || cycle.compareTo(oldest) < 0)
+        .forEach(cycle -> delete(store, cycle));
+    if (expired) {
+      // The manifest goes last, so that the next run finishes an interrupted deletion.
+      delete(store, archive.folder());
+    }
+  }
+
+  static void delete(BackupStore store, String folder) {
+    store.list(folder).forEach(object -> store.delete(object.key()));
+    store.deletePartial(folder);
+  }
+}

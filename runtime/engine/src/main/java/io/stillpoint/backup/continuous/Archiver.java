@@ -1,0 +1,233 @@
+package io.stillpoint.backup.continuous;
+
+import static java.util.Objects.requireNonNull;
+
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.backup.files.Position;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.LogHead;
+import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.BatchSizer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one table's archive up to date. Each pass writes files, commits the new manifest to the
+ * table's database, and then publishes it. The commit is conditional, so archivers on several
+ * servers cannot fork an archive.
+ */
+final class Archiver implements TablePoller.Task {
+  private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * How long another server's checkpoint must stay unchanged before this server continues its work.
+   */
+  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(6);
+
+  private final ArchiverContext context;
+  private final TableDefinition table;
+  private final BatchSizer pages = new BatchSizer(ArchivePass.PAGE_ITEMS);
+  private volatile @Nullable Archive published;
+
+  /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
+  private @Nullable Archive starting;
+
+  /** The ID of the archive of this archiver's last pass. */
+  private @Nullable String continued;
+
+  private @Nullable Expectation lastSeen;
+  private @Nullable Countdown takeover;
+  private Countdown nextCopy;
+
+  private record Observation(
+      TableDefinition table,
+      ArchiveCheckpoint checkpoint,
+      LogHead head,
+      @Nullable String timeline) {}
+
+  Archiver(ArchiverContext context, TableDefinition table) {
+    this.context = context;
+    this.table = table;
+    this.nextCopy = context.clock().after(Duration.ZERO);
+  }
+
+  /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
+  Optional<Archive> published() {
+    return Optional.ofNullable(published);
+  }
+
+  @Override
+  public synchronized Duration run() {
+    Observation seen =
+        context
+            .logs()
+            .withLog(
+                table,
+                log ->
+                    new Observation(
+                        log.table().definition(),
+                        ArchiveCheckpoint.read(log),
+                        log.head(),
+                        context.timelines().current(log.table().instance())));
+    if (!ChangeLogSettings.of(seen.table()).hasRecovery()) {
+      return INTERVAL;
+    }
+    if (!seen.checkpoint().expectation().equals(lastSeen)) {
+      lastSeen = seen.checkpoint().expectation();
+      takeover = context.clock().after(TAKEOVER_DELAY);
+      starting = null;
+    }
+    String location = context.stores().settings().store().text();
+    BackupStore store = context.stores().store(location);
+    context.ownerCheck().accept(store);
+    ArchiverState state =
+        seen.checkpoint().state().isEmpty()
+            ? null
+            : ArchiverState.decode(seen.checkpoint().state());
+    boolean resumable = state != null && canResume(state, seen, store, location);
+    if (state != null && isRunningElsewhere(state)) {
+      return INTERVAL;
+    }
+    return state != null && resumable
+        ? advance(withPosition(state, seen, store), seen.checkpoint(), store, location)
+        : start(seen, store, location);
+  }
+
+  private boolean isRunningElsewhere(ArchiverState state) {
+
+    return context.registry().isShared()
+        && !state.server().equals(context.server())
+        && !requireNonNull(takeover).hasPassed();
+  }
+
+  /**
+   * Returns whether the table's log continues the archive in the store.
+   *
+   * @throws BackupException if the store lacks files; it may only be unmounted, so the log is kept
+   *     for it
+   */
+  private boolean canResume(
+      ArchiverState state, Observation seen, BackupStore store, String location) {
+    Archive archive = state.archive();
+    if (ChangeLogSettings.of(archive.table()).recoveryId()
+        != ChangeLogSettings.of(seen.table()).recoveryId()) {
+      return false;
+    }
+    Optional<Archive> stored = Archive.load(store, archive.folder());
+    if (stored.isEmpty()) {
+      if (state.store().equals(location) && !archive.isExpired(context.clock().instant())) {
+        throw new BackupException(
+            "The store has no "
+                + archive.folder()
+                + Archive.MANIFEST
+                + ". Bring the files back, or disable and enable point-in-time recovery.");
+      }
+      return false;
+    }
+    published = stored.get();
+    if (published.version() < archive.version()) {
+      requireFiles(archive, store);
+    }
+    // A store that is ahead means that the database was restored. Its history now differs from the
+    // archive's.
+    return published.version() <= archive.version()
+        && seen.checkpoint().nextChunk() <= seen.head().next();
+  }
+
+  /**
+   * Distinguishes a manifest that was not published from a store that has lost its newest files.
+   */
+  private void requireFiles(Archive archive, BackupStore store) {
+    for (Cycle cycle : archive.cycles()) {
+      if (!requireNonNull(published).cycles().contains(cycle)) {
+        cycle.base().files(store, archive.folder());
+        cycle.log().files(store, archive.folder());
+      }
+    }
+  }
+
+  /**
+   * Gives the archive the position that makes restores use it. Another history can have taken the
+   * lead only if this archiver's passes were interrupted, or the timeline has changed.
+   */
+  private ArchiverState withPosition(ArchiverState state, Observation seen, BackupStore store) {
+    Archive archive = state.archive();
+    Position position = archive.position();
+    if (position == null) {
+      position = new Predecessors(store, table).next(context.deployment().get());
+    } else if (!archive.id().equals(continued)
+        || !state.server().equals(context.server())
+        || !Objects.equals(position.timeline(), seen.timeline())) {
+      position = new Predecessors(store, table).resumed(archive.id(), position);
+    }
+    return new ArchiverState(
+        archive.at(position.withTimeline(seen.timeline())),
+        state.store(),
+        state.server(),
+        state.cursor());
+  }
+
+  private Archive newArchive(Observation seen, BackupStore store) {
+    Position position = new Predecessors(store, table).next(context.deployment().get());
+    return Archive.start(seen.table(), context.clock().instant(), position);
+  }
+
+  private Duration start(Observation seen, BackupStore store, String location) {
+    SavedState.requireKeys(store);
+    boolean retry = starting != null;
+    Archive archive = starting != null ? starting : newArchive(seen, store);
+    archive.publish(store);
+    starting = archive;
+    if (commit(
+        seen.checkpoint(),
+        seen.head().next(),
+        new ArchiverState(archive, location, context.server(), null))) {
+      published = archive;
+      LOG.info("Started the archive {} for point-in-time recovery", archive.folder());
+    } else if (!retry) {
+      // After a retry, the earlier commit may be the one that won.
+      ArchiveCleaner.delete(store, archive.folder());
+    }
+    return Duration.ZERO;
+  }
+
+  private Duration advance(
+      ArchiverState state, ArchiveCheckpoint checkpoint, BackupStore store, String location) {
+    if (state.archive().isFinal()) {
+      state.archive().publish(store);
+      return INTERVAL;
+    }
+    int rate = context.stores().settings().rate();
+    int maxItems = rate == 0 ? Integer.MAX_VALUE : nextCopy.hasPassed() ? rate : 0;
+    ArchivePass pass = new ArchivePass(context.logs(), store, pages, state, checkpoint.nextChunk());
+    ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
+    if (!commit(checkpoint, pass.nextChunk(), next)) {
+      return INTERVAL;
+    }
+    continued = next.archive().id();
+    next.archive().publish(store);
+    published = next.archive();
+    if (rate > 0 && maxItems > 0) {
+      nextCopy = context.clock().after(Duration.ofSeconds(pass.copiedItems()).dividedBy(rate));
+    }
+    if (!pass.isCaughtUp()) {
+      return Duration.ZERO;
+    }
+    return state.archive().newest().isCopying() ? nextCopy.remaining() : INTERVAL;
+  }
+
+  private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {
+    return context.logs().withLog(table, log -> checkpoint.replace(log, nextChunk, state.encode()));
+  }
+}

@@ -1,0 +1,119 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The periods in which a table's log was far ahead of the true time. Their writes carry later
+ * times, so a restore to a time within one would miss them.
+ *
+ * <p>A fault shows only when the clock is corrected. It began when the log's time leapt forward,
+ * which at that moment looked like an outage. Therefore leaps are remembered too.
+ *
+ * @param faults disjoint, oldest first
+ * @param leaps oldest first; each is longer than all that follow
+ */
+record ClockFaults(List<Period> faults, List<Period> leaps) {
+  static final ClockFaults NONE = new ClockFaults(List.of(), List.of());
+
+  /** Well above the difference between the clocks of healthy servers. */
+  private static final Duration TOLERANCE = Duration.ofSeconds(10);
+
+  /** How much shorter than a clock's error its leap may appear. */
+  private static final Duration LEAP_SLACK = Duration.ofSeconds(1);
+
+  /** The times from {@code from}, inclusive, to {@code to}, exclusive. */
+  record Period(Instant from, Instant to) {
+    private Duration length() {
+      return Duration.between(from, to);
+    }
+
+    private boolean lasts(Duration minimum) {
+      return length().compareTo(minimum) >= 0;
+    }
+  }
+
+  /** Returns the fault that contains a time. */
+  Optional<Period> at(Instant time) {
+    return faults.stream()
+        .filter(fault -> !time.isBefore(fault.from()) && time.isBefore(fault.to()))
+        .findAny();
+  }
+
+  /** Forgets the periods that ended by a time. */
+  ClockFaults since(Instant earliest) {
+    return new ClockFaults(endingAfter(earliest, faults), endingAfter(earliest, leaps));
+  }
+
+  private static List<Period> endingAfter(Instant time, List<Period> periods) {
+    return periods.stream().filter(period -> period.to().isAfter(time)).toList();
+  }
+
+  /**
+   * Accounts for a pass of the archiver.
+   *
+   * @param archived the log times that the pass has covered
+   * @param now the archiver's clock after the pass
+   */
+  ClockFaults afterPass(Period archived, Instant now) {
+    ClockFaults next = archived.lasts(TOLERANCE) ? withLeap(archived) : this;
+    Period lead = new Period(now.truncatedTo(ChronoUnit.MILLIS), archived.to());
+    return lead.lasts(TOLERANCE) ? next.withFault(lead) : next;
+  }
+
+  private ClockFaults withLeap(Period leap) {
+    List<Period> kept = new ArrayList<>(leaps);
+    kept.removeIf(earlier -> leap.lasts(earlier.length()));
+    kept.add(leap);
+    return new ClockFaults(faults, List.copyOf(kept));
+  }
+
+  /** Adds a fault that began with the last leap that is long enough to explain the log's lead. */
+  private ClockFaults withFault(Period lead) {
+    Instant from =
+        leaps.stream()
+            .filter(leap -> leap.lasts(lead.length().minus(LEAP_SLACK)))
+            .map(Period::from)
+            .max(Instant::compareTo)
+            .filter(start -> start.isBefore(lead.from()))
+            .orElse(lead.from());
+    List<Period> kept = new ArrayList<>(faults);
+    while (!kept.isEmpty() && !kept.get(kept.size() - 1).to().isBefore(from)) {
+      from = Collections.min(List.of(from, kept.remove(kept.size() - 1).from()));
+    }
+    kept.add(new Period(from, lead.from().plus(TOLERANCE)));
+    return new ClockFaults(List.copyOf(kept), leaps);
+  }
+
+  /** Writes members of the open object. */
+  void write(JsonWriter out) {
+    write(out.name("clockFaults"), faults);
+    write(out.name("clockLeaps"), leaps);
+  }
+
+  private static void write(JsonWriter out, List<Period> periods) {
+    out.array();
+    for (Period period : periods) {
+      out.object().member("from", period.from().toString()).member("to", period.to().toString());
+      out.endObject();
+    }
+    out.endArray();
+  }
+
+  static ClockFaults read(JsonFields in) {
+    return new ClockFaults(read(in, "clockFaults"), read(in, "clockLeaps"));
+  }
+
+  private static List<Period> read(JsonFields in, String name) {
+    return in.object().get(name) == null
+        ? List.of()
+        : in.children(name).stream().map(p -> new Period(p.time("from"), p.time("to"))).toList();
+  }
+}

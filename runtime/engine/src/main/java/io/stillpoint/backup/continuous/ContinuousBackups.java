@@ -1,0 +1,282 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Archives the tables that have point-in-time recovery, and finds what the store can restore.
+ * Thread-safe.
+ */
+public final class ContinuousBackups implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackups.class);
+  private static final Duration FIRST_CLEANUP = Duration.ofMinutes(5);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
+
+  /** How far an archive may trail its table and still give the latest time. */
+  private static final Duration MAX_LAG = Duration.ofMinutes(1);
+
+  /** The same while its archiver fails, which it may do briefly. */
+  private static final Duration MAX_FAILING_LAG = Duration.ofSeconds(10);
+
+  private final BackupStores stores;
+  private final TablePoller<Archiver> poller;
+  private final StoreOwner owner;
+  private final KnownTimelines timelines;
+  private final EngineClock clock;
+  private final Scheduler cleaner;
+
+  /**
+   * The state of one table's archive.
+   *
+   * @param lag the age of the latest restorable time or, if none is known, of the setting
+   * @param problem why the last pass failed, or empty
+   */
+  public record Status(TableDefinition table, Duration lag, String problem) {}
+
+  /**
+   * An archive in the store.
+   *
+   * @param window null if the manifest is damaged; only the end if the recovery period has passed
+   * @param problem says which of these applies, or is empty
+   */
+  public record Stored(String folder, @Nullable RecoveryWindow window, String problem) {}
+
+  public ContinuousBackups(
+      BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
+    this.stores = stores;
+    clock = backends.clock();
+    owner = new StoreOwner(registry);
+    timelines = new KnownTimelines(backends, registry);
+    ArchiverContext context =
+        new ArchiverContext(
+            logs,
+            registry,
+            stores,
+            owner::require,
+            owner::assignDeployment,
+            timelines,
+            UUID.randomUUID().toString(),
+            clock);
+    poller =
+        new TablePoller<>(
+            "archiver",
+            backends,
+            table -> ChangeLogSettings.of(table).hasRecovery(),
+            table -> new Archiver(context, table));
+    cleaner = new Scheduler(clock, "archive-cleanup", 1);
+    cleaner.repeat(this::clean, FIRST_CLEANUP, CLEANUP_INTERVAL);
+  }
+
+  /** Looks for tables whose setting has changed. Does not block. */
+  public void wake() {
+    poller.wake();
+  }
+
+  public KnownTimelines timelines() {
+    return timelines;
+  }
+
+  /** Returns a resolver that knows this server's timelines, and those of some saved states. */
+  public Resolver resolver(List<SavedState> states) {
+    return new Resolver(timelines.abandoned(states), owner::deployment);
+  }
+
+  /**
+   * Reads the archives of all tables that have had a name, which may be lost. Blocks.
+   *
+   * @throws BackupException if the store fails
+   */
+  public TableArchives archives(String account, String table) {
+    BackupStore store = stores.store();
+    List<SavedState> states =
+        SavedState.deployments(store).stream()
+            .flatMap(id -> SavedState.loadIntact(store, id).stream())
+            .toList();
+    return archives(account, table, states);
+  }
+
+  /** Like {@link #archives(String, String)}, for a table that this server can reach. */
+  public TableArchives archives(TableDefinition existing) {
+    return archives(existing.account(), existing.name(), List.of()).withoutDisabled(existing);
+  }
+
+  private TableArchives archives(String account, String table, List<SavedState> states) {
+    return new TableArchives(
+        Listing.archives(stores.store(), account, table),
+        resolver(states),
+        growingFolders(),
+        clock.instant());
+  }
+
+  /**
+   * Returns the window in which an existing table has its latest restorable time. Blocks.
+   *
+   * @throws BackupException if the store fails, or as {@link TableArchives} describes
+   */
+  public Optional<RecoveryWindow> latest(TableDefinition existing) {
+    return archives(existing).ofTable(existing.id(), null);
+  }
+
+  /**
+   * Checks that the end of an archive can stand for the present state of a table that is in use.
+   * The clock only decides whether to ask. Does not block.
+   *
+   * @throws BackupException if the archive has stopped, or has not continued since a rollback
+   */
+  public void requireCurrent(TableArchives archives, RecoveryWindow window) {
+    Duration lag = Duration.between(window.latest(), clock.instant());
+    boolean failing =
+        status().stream()
+            .anyMatch(
+                each -> each.table().id().equals(window.table().id()) && !each.problem().isEmpty());
+    String problem;
+    if (archives.timelineOf(window).filter(timelines.superseded(List.of())::contains).isPresent()) {
+      problem =
+          "has not continued since its database was rolled back, so its end differs from the table";
+    } else if (lag.compareTo(failing ? MAX_FAILING_LAG : MAX_LAG) > 0) {
+      problem = "is behind, and lacks any later writes";
+    } else {
+      return;
+    }
+    throw new BackupException(
+        "The archive of '%s' %s. See health:check. To restore it anyway, give its last time: %s."
+            .formatted(window.table().name(), problem, window.latest()));
+  }
+
+  /**
+   * Reads all archives that have a complete base copy, by account, table and position. Blocks.
+   *
+   * @throws BackupException if the store fails
+   */
+  public List<Stored> list() {
+    return describe(Listing.archives(stores.store()));
+  }
+
+  /** Like {@link #list()}, but only for the tables that have had a name. */
+  public List<Stored> list(String account, String table) {
+    return describe(Listing.archives(stores.store(), account, table));
+  }
+
+  /** Returns the folder of each table name that has archives. Blocks. */
+  public List<String> tableFolders() {
+    return stores.store().folders(Archive.ROOT, 2);
+  }
+
+  private List<Stored> describe(Listing<Archive> listing) {
+    Stream<Stored> intact =
+        listing.sources().stream()
+            .filter(Archive::hasData)
+            .sorted(RestoreSource.ORDER)
+            .map(this::describe);
+    Stream<Stored> damaged =
+        listing.damaged().stream()
+            .map(each -> new Stored(each.folder(), null, Throwables.message(each.problem())));
+    return Stream.concat(intact, damaged)
+        .sorted(Comparator.comparing(archive -> RestoreSource.tableOf(archive.folder())))
+        .toList();
+  }
+
+  private Stored describe(Archive archive) {
+    String folder = archive.folder();
+    return archive
+        .window(clock.instant())
+        .map(window -> new Stored(folder, window, ""))
+        .orElse(
+            new Stored(
+                folder,
+                new RecoveryWindow(folder, archive.table(), archive.latest(), archive.latest()),
+                "The recovery period has passed. Only backup:restore --all can use it."));
+  }
+
+  /**
+   * Runs a pass of a table's archiver ahead of its schedule, unless another server archives the
+   * table. Blocks.
+   */
+  public void archiveNow(TableDefinition table) {
+    poller.status().stream()
+        .filter(status -> status.table().id().equals(table.id()))
+        .forEach(status -> status.task().run());
+  }
+
+  /**
+   * Advances the archive of a sealed table. Blocks.
+   *
+   * @return the archive's window, once the store has all of the table's writes
+   */
+  public Optional<RecoveryWindow> finish(TableDefinition table) {
+    poller.wake();
+    archiveNow(table);
+    return latest(table).filter(window -> window.table().status() == TableStatus.DELETING);
+  }
+
+  /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
+  public ItemSource open(String argument) {
+    String[] timeAndFolder = argument.split(" ", 2);
+    return new PointInTimeSource(stores.store(), timeAndFolder[1], Instant.parse(timeAndFolder[0]));
+  }
+
+  /** Returns the state of each table with point-in-time recovery. Does not block. */
+  public List<Status> status() {
+    return poller.status().stream().map(this::toStatus).toList();
+  }
+
+  private Status toStatus(TablePoller.Status<Archiver> archiver) {
+    Instant now = clock.instant();
+    Instant latest =
+        archiver
+            .task()
+            .published()
+            .flatMap(archive -> archive.window(now))
+            .map(RecoveryWindow::latest)
+            .orElse(Instant.ofEpochMilli(ChangeLogSettings.of(archiver.table()).recoveryId()));
+    return new Status(archiver.table(), Duration.between(latest, now), archiver.problem());
+  }
+
+  private Set<String> growingFolders() {
+    return poller.status().stream()
+        .flatMap(status -> status.task().published().stream())
+        .map(Archive::folder)
+        .collect(Collectors.toSet());
+  }
+
+  private void clean() {
+    try {
+      ArchiveCleaner.clean(stores.store(), growingFolders(), clock.instant());
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot delete expired archives; will retry: {}", e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    poller.close();
+    cleaner.close();
+  }
+}

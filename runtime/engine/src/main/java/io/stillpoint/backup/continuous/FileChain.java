@@ -1,0 +1,68 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A sequence of files, each of which names its predecessor. The last ID therefore identifies them
+ * all, and excludes the files of failed or competing attempts.
+ *
+ * @param name the chain's folder within its archive
+ * @param last the ID of the last file, or empty
+ * @param versions the number of item versions in all files
+ */
+record FileChain(String name, String last, long versions) {
+  /** Stores versions, if there are any, and returns the extended chain. */
+  FileChain append(BackupStore store, String archive, List<ItemVersion> added) {
+    return added.isEmpty()
+        ? this
+        : new FileChain(
+            name,
+            ArchiveFile.write(store, archive + name, last, added).id(),
+            versions + added.size());
+  }
+
+  /**
+   * Lists the files in order.
+   *
+   * @throws BackupException if one is missing
+   */
+  List<ArchiveFile> files(BackupStore store, String archive) {
+    String folder = archive + name;
+    Map<String, ArchiveFile> stored = new HashMap<>();
+    store
+        .list(folder)
+        .forEach(
+            object ->
+                ArchiveFile.parse(folder, object.key())
+                    .ifPresent(file -> stored.put(file.id(), file)));
+    Deque<ArchiveFile> files = new ArrayDeque<>();
+    for (String id = last; !id.isEmpty(); id = files.getFirst().previous()) {
+      if (!stored.containsKey(id)) {
+        throw new BackupException(
+            "The file "
+                + folder
+                + "*-"
+                + id
+                + ".gz is missing. If the store has moved, copy its files again.");
+      }
+      files.addFirst(stored.remove(id));
+    }
+    return List.copyOf(files);
+  }
+
+  void write(JsonWriter out) {
+    out.object().member("last", last).member("versions", versions).endObject();
+  }
+
+  static FileChain read(String name, JsonFields in) {
+    return new FileChain(name, in.text("last"), in.number("versions"));
+  }
+}

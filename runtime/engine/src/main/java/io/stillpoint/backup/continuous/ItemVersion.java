@@ -1,0 +1,73 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.bytes.Bytes;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * The state of one item from a given time on.
+ *
+ * @param time in epoch microseconds, or 0 in a base copy
+ * @param digest {@link KeyCodec#digest} of the item's key
+ * @param json the item in canonical JSON, or empty if it was deleted
+ */
+record ItemVersion(long time, Bytes digest, Bytes json) {
+  /** A file ends with the page that reaches this uncompressed size. */
+  static final int FILE_BYTES = 2 << 20;
+
+  static final int DIGEST_LENGTH = 16;
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  /** Returns the uncompressed length in bytes. */
+  int length() {
+    return Long.BYTES + DIGEST_LENGTH + Integer.BYTES + json.length();
+  }
+
+  static Bytes compress(List<ItemVersion> versions) {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (DataOutputStream out =
+        new DataOutputStream(
+            new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES))) {
+      for (ItemVersion version : versions) {
+        out.writeLong(version.time());
+        out.write(version.digest().array());
+        out.writeInt(version.json().length());
+        out.write(version.json().array());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Bytes.wrap(file.toByteArray());
+  }
+
+  /** Decodes a file whose checksum has been verified. */
+  static List<ItemVersion> decompress(Bytes file, int count) {
+    List<ItemVersion> versions = new ArrayList<>();
+    try (DataInputStream in =
+        new DataInputStream(
+            new BufferedInputStream(
+                new GZIPInputStream(new ByteArrayInputStream(file.array()), BUFFER_BYTES),
+                BUFFER_BYTES))) {
+      while (versions.size() < count) {
+        versions.add(
+            new ItemVersion(
+                in.readLong(),
+                Bytes.wrap(in.readNBytes(DIGEST_LENGTH)),
+                Bytes.wrap(in.readNBytes(in.readInt()))));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return versions;
+  }
+}

@@ -1,0 +1,66 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.timeline.History;
+import io.stillpoint.engine.catalog.timeline.Timeline;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the backup store's users what this server knows about timelines. Does not block. */
+public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
+  /** Returns the ID of an instance's current timeline, or null if it has none. */
+  public @Nullable String current(String instance) {
+    return registry
+        .timelines()
+        .history(instance)
+        .map(history -> history.current().id())
+        .orElse(null);
+  }
+
+  /**
+   * Returns the IDs of the timelines from which the current ones do not descend.
+   *
+   * @param saved supplies them for the instances that this server has not verified
+   */
+  public Set<String> abandoned(List<SavedState> saved) {
+    Set<String> abandoned = new HashSet<>();
+    saved.forEach(state -> abandoned.addAll(state.abandonedTimelines()));
+    backends.instances().stream()
+        .flatMap(instance -> registry.timelines().history(instance.name()).stream())
+        .forEach(history -> update(abandoned, history));
+    return abandoned;
+  }
+
+  /** Like {@link #abandoned}, but also returns the ancestors of the current timelines. */
+  public Set<String> superseded(List<SavedState> saved) {
+    Set<String> superseded = new HashSet<>();
+    saved.forEach(state -> superseded.addAll(state.supersededTimelines()));
+    backends.instances().stream()
+        .flatMap(instance -> registry.timelines().history(instance.name()).stream())
+        .flatMap(
+            history -> history.timelines().stream().filter(each -> !each.equals(history.current())))
+        .forEach(timeline -> superseded.add(timeline.id()));
+    return superseded;
+  }
+
+  /** A timeline that began on an empty database competes with none, so it abandons none. */
+  private static void update(Set<String> abandoned, History history) {
+    List<Timeline> newestFirst = new ArrayList<>(history.timelines());
+    Collections.reverse(newestFirst);
+    String ancestor = null;
+    for (Timeline timeline : newestFirst) {
+      if (ancestor == null || ancestor.equals(timeline.id())) {
+        abandoned.remove(timeline.id());
+        ancestor = timeline.parent();
+      } else {
+        abandoned.add(timeline.id());
+      }
+    }
+  }
+}

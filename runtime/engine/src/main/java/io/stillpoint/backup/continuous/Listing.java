@@ -1,0 +1,80 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.Manifest;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The backups or archives in a part of the store. The factories block, and throw {@link
+ * BackupException} if the store fails.
+ */
+public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> damaged) {
+  /** A folder whose manifest cannot be read, so that it may hold the latest data of its name. */
+  public record Damaged(String folder, BackupException problem) {}
+
+  /** Reads all backups and archives. */
+  public static Listing<RestoreSource> all(BackupStore store) {
+    return join(backups(store, store.folders(BackupInfo.ROOT, 3)), archives(store));
+  }
+
+  /** Reads the backups and archives of all tables that have had a name. */
+  static Listing<RestoreSource> all(BackupStore store, String account, String table) {
+    List<String> folders = store.folders(BackupInfo.ROOT + account + "/" + table + "/");
+    return join(backups(store, folders), archives(store, account, table));
+  }
+
+  static Listing<Archive> archives(BackupStore store) {
+    return archives(store, store.folders(Archive.ROOT, 3));
+  }
+
+  static Listing<Archive> archives(BackupStore store, String account, String table) {
+    return archives(store, store.folders(Archive.tableFolder(account, table)));
+  }
+
+  /** Leaves out an archive without a pass. Its server may have lost the race to start one. */
+  private static Listing<Archive> archives(BackupStore store, List<String> folders) {
+    return read(
+        folders, folder -> Archive.load(store, folder).filter(archive -> archive.version() > 0));
+  }
+
+  /** Leaves out the system backups, which only refer to archives. */
+  private static Listing<RestoreSource.Backup> backups(BackupStore store, List<String> folders) {
+    return read(
+        folders,
+        folder ->
+            Manifest.read(store, folder + Manifest.FILE)
+                .map(Manifest::info)
+                .filter(info -> !info.isSystem())
+                .map(info -> new RestoreSource.Backup(folder, info)));
+  }
+
+  private static <S extends RestoreSource> Listing<S> read(
+      List<String> folders, Function<String, Optional<S>> reader) {
+    List<S> sources = new ArrayList<>();
+    List<Damaged> damaged = new ArrayList<>();
+    for (String folder : folders) {
+      try {
+        reader.apply(folder).ifPresent(sources::add);
+      } catch (BackupException e) {
+        if (e.isRetryable()) {
+          throw e;
+        }
+        damaged.add(new Damaged(folder, e));
+      }
+    }
+    return new Listing<>(sources, damaged);
+  }
+
+  private static Listing<RestoreSource> join(
+      Listing<RestoreSource.Backup> backups, Listing<Archive> archives) {
+    return new Listing<>(
+        Stream.<RestoreSource>concat(backups.sources.stream(), archives.sources.stream()).toList(),
+        Stream.concat(backups.damaged.stream(), archives.damaged.stream()).toList());
+  }
+}

@@ -1,0 +1,109 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.format.entry.WriteTimes;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.protocol.model.StoredItem;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Supplies each item of a table as of one time, from the archive alone. Each file of the base and
+ * of the log is one part.
+ */
+final class PointInTimeSource implements ItemSource {
+  private final BackupStore store;
+  private final long end;
+  private final List<ArchiveFile> files = new ArrayList<>();
+
+  /** The index of each file's first version, followed by the number of all versions. */
+  private final List<Integer> offsets = new ArrayList<>(List.of(0));
+
+  private final LatestVersions versions;
+  private int indexedFiles;
+
+  /** Lists the files that the time needs, without reading them. */
+  PointInTimeSource(BackupStore store, String folder, Instant time) {
+    this.store = store;
+    end = WriteTimes.of(time);
+    Archive archive =
+        Archive.load(store, folder)
+            .filter(found -> found.cycleAt(time) >= 0 && !time.isAfter(found.latest()))
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "The archive " + folder + " no longer covers " + time + "."));
+    int first = archive.cycleAt(time);
+    files.addAll(archive.cycles().get(first).base().files(store, folder));
+    // While a backlog is archived, records can land in any later cycle.
+    for (Cycle cycle : archive.cycles().subList(first, archive.cycles().size())) {
+      List<ArchiveFile> log = cycle.log().files(store, folder);
+      log.stream().filter(file -> file.time() < end).forEach(files::add);
+      if (log.stream().anyMatch(file -> file.time() >= end)) {
+        break;
+      }
+    }
+    files.forEach(
+        file -> offsets.add(Math.addExact(offsets.get(offsets.size() - 1), file.count())));
+    versions = new LatestVersions(offsets.get(files.size()));
+  }
+
+  /** Verifies every file and determines which versions were current. */
+  @Override
+  public boolean prepare(Deadline until) {
+    try {
+      do {
+        if (indexedFiles < files.size()) {
+          index(indexedFiles++);
+        } else if (!versions.resolveNext()) {
+          close();
+          return true;
+        }
+      } while (!until.hasPassed());
+      return false;
+    } catch (IOException e) {
+      throw new BackupException("Cannot use the temporary directory: " + e, false, e);
+    }
+  }
+
+  private void index(int part) throws IOException {
+    int index = offsets.get(part);
+    for (ItemVersion version : files.get(part).read(store)) {
+      if (version.time() < end) {
+        versions.add(index, version);
+      }
+      index++;
+    }
+  }
+
+  @Override
+  public int parts() {
+    return files.size();
+  }
+
+  @Override
+  public long estimatedItems() {
+    return versions.live().cardinality();
+  }
+
+  @Override
+  public Items open(int part) {
+    BitSet live = versions.live().get(offsets.get(part), offsets.get(part + 1));
+    List<ItemVersion> all = live.isEmpty() ? List.of() : files.get(part).read(store);
+    Iterator<ItemVersion> selected = live.stream().mapToObj(all::get).iterator();
+    return () ->
+        selected.hasNext() ? StoredItem.of(CanonicalJson.decodeItem(selected.next().json())) : null;
+  }
+
+  @Override
+  public void close() {
+    versions.close();
+  }
+}

@@ -1,0 +1,73 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.backup.files.Position;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.format.table.TableDefinition;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What the store already has under a table's name. A new backup or archive gets its {@link
+ * Position} from this, because only the store has seen every history of the table.
+ */
+public final class Predecessors {
+  private final BackupStore store;
+  private final List<RestoreSource> ofName;
+  private final List<RestoreSource> ofTable;
+
+  /**
+   * Reads the manifests. Blocks.
+   *
+   * @throws BackupException if the store fails
+   */
+  public Predecessors(BackupStore store, TableDefinition table) {
+    this.store = store;
+    ofName = Listing.all(store, table.account(), table.name()).sources();
+    ofTable = Resolver.ofTable(ofName, table.id());
+  }
+
+  /** Returns a position above all that the store has. Blocks. */
+  public Position next(String deployment) {
+    Instant lastSave = SavedState.loadIntact(store, deployment).map(SavedState::time).orElse(null);
+    return new Position(deployment, lastSave, null, nextEra(), 0);
+  }
+
+  private long nextEra() {
+    return ofName.stream().mapToLong(RestoreSource::era).max().orElse(0) + 1;
+  }
+
+  /**
+   * Returns the position with which an archive continues. It takes the lead again if another
+   * history of its table has used the store in the meantime.
+   */
+  Position resumed(String archiveId, Position position) {
+    boolean overtaken =
+        ofTable.stream()
+            .filter(source -> !source.id().equals(archiveId))
+            .anyMatch(
+                source ->
+                    source.era() > position.era()
+                        || (source.era() == position.era() && source instanceof Archive));
+    return overtaken ? position.withEra(nextEra()) : position;
+  }
+
+  /**
+   * Moves the position of a backup into the era of its table's archive, which must be able to
+   * overtake it.
+   *
+   * @param next the result of {@link #next}
+   * @param logEnd a log time after every write in the backup
+   */
+  public Position besideArchive(Position next, long logEnd) {
+    Position last =
+        ofTable.stream()
+            .map(RestoreSource::position)
+            .filter(Objects::nonNull)
+            .max(Position.ORDER)
+            .orElse(next);
+    return next.withEra(last.era()).withSequence(Math.max(logEnd, last.sequence() + 1));
+  }
+}

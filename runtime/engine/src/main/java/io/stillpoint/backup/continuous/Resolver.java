@@ -1,0 +1,149 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.files.Position;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.format.table.ChangeLogSettings;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which backup or archive has the latest data, by their {@linkplain Position positions}.
+ * Where it cannot know, it throws a {@link BackupException} that lists the candidates for the
+ * operator.
+ */
+public final class Resolver {
+  private final Set<String> abandonedTimelines;
+  private final Supplier<Optional<String>> ownDeployment;
+
+  /** Creates a resolver. It asks for this server's deployment only if tables compete. */
+  Resolver(Set<String> abandonedTimelines, Supplier<Optional<String>> ownDeployment) {
+    this.abandonedTimelines = abandonedTimelines;
+    this.ownDeployment = ownDeployment;
+  }
+
+  /** Returns the sources that belong to a table. */
+  public static <S extends RestoreSource> List<S> ofTable(Collection<S> sources, TableId table) {
+    return sources.stream().filter(source -> source.table().id().equals(table)).toList();
+  }
+
+  /**
+   * Returns the latest of one table's sources, or empty if there is none.
+   *
+   * @throws BackupException if it is on an abandoned timeline, or if archives without positions
+   *     compete
+   */
+  public <S extends RestoreSource> Optional<S> latest(List<S> sources) {
+    if (sources.isEmpty()) {
+      return Optional.empty();
+    }
+    S latest = Collections.max(sources, RestoreSource.ORDER);
+    if (isAbandoned(latest)) {
+      // It may still be the right data: a swap may have taken the table away before that happened.
+      throw undecided("The last data is from a timeline that its database has abandoned.", sources);
+    }
+    if (latest.position() == null && hasForked(sources)) {
+      throw undecided("The table has several histories, and none is known to be current.", sources);
+    }
+    return Optional.of(latest);
+  }
+
+  /** Returns whether one table's sources include archives of different histories. */
+  public static boolean hasForked(List<? extends RestoreSource> sources) {
+    List<Long> recoveryIds =
+        sources.stream()
+            .filter(source -> source instanceof Archive)
+            .map(archive -> ChangeLogSettings.of(archive.table()).recoveryId())
+            .toList();
+    return Set.copyOf(recoveryIds).size() < recoveryIds.size();
+  }
+
+  private boolean isAbandoned(RestoreSource source) {
+    return timeline(source).filter(abandonedTimelines::contains).isPresent();
+  }
+
+  static Optional<String> timeline(RestoreSource source) {
+    return Optional.ofNullable(source.position()).map(Position::timeline);
+  }
+
+  /**
+   * Returns the sources of the last table that has had a name. This deployment's tables take
+   * precedence, because another one may be a recovery drill.
+   *
+   * @throws BackupException if tables of several other deployments, or without positions, compete
+   */
+  public <S extends RestoreSource> List<S> lastTable(List<S> sources) {
+    List<S> tables = lastOfEachTable(sources);
+    if (tables.size() <= 1) {
+      return sources;
+    }
+    Optional<String> own = ownDeployment.get();
+    List<S> ownTables =
+        tables.stream().filter(table -> own.isPresent() && table.deployment().equals(own)).toList();
+    List<S> rivals = ownTables.isEmpty() ? tables : ownTables;
+    S last = Collections.max(rivals, RestoreSource.ORDER);
+    boolean supersedesAll =
+        rivals.stream()
+            .filter(rival -> !rival.equals(last))
+            .allMatch(
+                rival -> rival.deployment().equals(last.deployment()) && rival.era() < last.era());
+    if (!supersedesAll) {
+      throw competingTables(sources);
+    }
+    return ofTable(sources, last.table().id());
+  }
+
+  private static <S extends RestoreSource> List<S> lastOfEachTable(List<S> sources) {
+    return sources.stream()
+        .collect(Collectors.groupingBy(source -> source.table().id()))
+        .values()
+        .stream()
+        .<S>map(table -> Collections.max(table, RestoreSource.ORDER))
+        .toList();
+  }
+
+  /** Returns the failure for sources of several tables, any of which the operator may mean. */
+  public static BackupException competingTables(List<? extends RestoreSource> sources) {
+    return undecided(
+        "Several tables have had this name, and none is known to be the last.", sources);
+  }
+
+  /** Returns the failure for archives of one table that all have a requested time. */
+  static BackupException competingHistories(List<Archive> archives) {
+    return undecided("The table has several histories that cover this time.", archives);
+  }
+
+  /** Lists every archive, and the last backup of each table on each timeline. */
+  private static BackupException undecided(String reason, List<? extends RestoreSource> sources) {
+    Stream<RestoreSource> backups =
+        sources.stream()
+            .filter(source -> source instanceof RestoreSource.Backup)
+            .collect(Collectors.groupingBy(Resolver::timeline, Collectors.<RestoreSource>toList()))
+            .values()
+            .stream()
+            .flatMap(onTimeline -> lastOfEachTable(onTimeline).stream());
+    return new BackupException(
+        Stream.concat(backups, sources.stream().filter(source -> source instanceof Archive))
+            .filter(RestoreSource::hasData)
+            .sorted(RestoreSource.ORDER)
+            .map(Resolver::describe)
+            .collect(
+                Collectors.joining("; ", reason + " Choose with backup:restore --use ID: ", ".")));
+  }
+
+  private static String describe(RestoreSource source) {
+    return "%s (%s %s, table created %s%s)"
+        .formatted(
+            source.id(),
+            source instanceof Archive ? "archive at" : "backup of",
+            source.time(),
+            source.table().created(),
+            source.deployment().map(id -> " in deployment " + id).orElse(""));
+  }
+}

@@ -1,0 +1,123 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The archives of all tables that have had a name, as read at one time. The methods that select one
+ * throw a {@link BackupException} if the {@link Resolver} cannot decide, or if a damaged archive
+ * may be the right one. Their time is null for the latest restorable one.
+ */
+public final class TableArchives {
+  private final Listing<Archive> listing;
+  private final Resolver resolver;
+  private final Set<String> growing;
+  private final Instant now;
+
+  /** Creates a view. {@code growing} has the folders that the archivers are known to continue. */
+  TableArchives(Listing<Archive> listing, Resolver resolver, Set<String> growing, Instant now) {
+    this.listing = listing;
+    this.resolver = resolver;
+    this.growing = growing;
+    this.now = now;
+  }
+
+  /** Leaves out the archives that an existing table had before its recovery was disabled. */
+  public TableArchives withoutDisabled(TableDefinition existing) {
+    long recoveryId = ChangeLogSettings.of(existing).recoveryId();
+    List<Archive> kept = new ArrayList<>(listing.sources());
+    kept.removeIf(
+        archive ->
+            archive.table().id().equals(existing.id())
+                && ChangeLogSettings.of(archive.table()).recoveryId() != recoveryId);
+    return new TableArchives(new Listing<>(kept, listing.damaged()), resolver, growing, now);
+  }
+
+  /** Returns whether there is neither a restorable time nor a damaged archive. */
+  public boolean isEmpty() {
+    return windows().isEmpty() && listing.damaged().isEmpty();
+  }
+
+  /** Returns the windows of all intact archives, latest position first. */
+  public List<RecoveryWindow> windows() {
+    return listing.sources().stream()
+        .sorted(RestoreSource.ORDER.reversed())
+        .flatMap(archive -> archive.window(now).stream())
+        .toList();
+  }
+
+  /** Returns the window from which one table is restored. */
+  public Optional<RecoveryWindow> ofTable(TableId table, @Nullable Instant time) {
+    return select(Resolver.ofTable(covering(time), table), time);
+  }
+
+  /** Returns the window of the last table that has one for the time. */
+  public Optional<RecoveryWindow> ofLastTable(@Nullable Instant time) {
+    return select(resolver.lastTable(covering(time)), time);
+  }
+
+  /** Returns the window of the archive that an operator has chosen, if it has the time. */
+  public Optional<RecoveryWindow> ofArchive(String id, @Nullable Instant time) {
+    if (listing.sources().stream().noneMatch(archive -> archive.id().equals(id))) {
+      throw new BackupException("The table has no archive '" + id + "'. See archive:list.");
+    }
+    return covering(time).stream()
+        .filter(archive -> archive.id().equals(id))
+        .findAny()
+        .flatMap(archive -> archive.window(now));
+  }
+
+  /** Returns the timeline on which the archive of a window last grew, if it had one. */
+  Optional<String> timelineOf(RecoveryWindow window) {
+    return listing.sources().stream()
+        .filter(archive -> archive.folder().equals(window.folder()))
+        .findAny()
+        .flatMap(Resolver::timeline);
+  }
+
+  private List<Archive> covering(@Nullable Instant time) {
+    return listing.sources().stream()
+        .filter(
+            archive ->
+                time == null
+                    || archive.window(now).filter(window -> window.contains(time)).isPresent())
+        .toList();
+  }
+
+  private Optional<RecoveryWindow> select(List<Archive> candidates, @Nullable Instant time) {
+    if (time != null && candidates.size() > 1) {
+      // An archive that was continued also spans the times at which another history was served.
+      throw Resolver.competingHistories(candidates);
+    }
+    // A time that only an abandoned timeline has can mean nothing else.
+    Optional<Archive> selected =
+        time == null ? resolver.latest(candidates) : candidates.stream().findAny();
+    if (!listing.damaged().isEmpty()
+        && selected.map(Archive::folder).filter(growing::contains).isEmpty()) {
+      throw listing.damaged().get(0).problem();
+    }
+    if (time != null) {
+      selected.ifPresent(archive -> requireTrustworthy(archive, time));
+    }
+    return selected.flatMap(archive -> archive.window(now));
+  }
+
+  private static void requireTrustworthy(Archive archive, Instant time) {
+    ClockFaults.Period fault = archive.clockFaults().at(time).orElse(null);
+    if (fault != null) {
+      throw new BackupException(
+          ("A clock was wrong, so a restore to %s may lack writes that were made before. Choose"
+                  + " the latest time, or one outside %s to %s. To restore anyway, run"
+                  + " backup:restore --use %s.")
+              .formatted(time, fault.from(), fault.to(), archive.id()));
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.stillpoint.backup.files;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.format.item.BytesBuilder;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and reads the manifests defined in the Amazon DynamoDB Developer Guide, "DynamoDB table
+ * export output format".
+ */
+public final class AmazonManifests {
+  public static final String SUMMARY = "manifest-summary.json";
+  static final String FILES = "manifest-files.json";
+
+  private static final String CHECKSUM = ".md5";
+
+  /** An empty file that precedes the data. Without manifests, it reveals an incomplete export. */
+  public static final String STARTED = "_started";
+
+  /** A data file with its item count and Base64 MD5. */
+  record Listed(String key, long items, @Nullable String md5) {}
+
+  private AmazonManifests() {}
+
+  /**
+   * Writes both manifests and, for an export, their checksums.
+   *
+   * @param bucket the bucket that an export request named, or null
+   * @param prefix the prefix that an export request named, or null
+   */
+  public static void write(
+      BackupStore store,
+      String folder,
+      Manifest manifest,
+      @Nullable String bucket,
+      @Nullable String prefix,
+      Instant now) {
+    BytesBuilder lines = new BytesBuilder();
+    for (Manifest.DataFile file : manifest.files()) {
+      String md5 = Base64.getEncoder().encodeToString(HexFormat.of().parseHex(file.md5()));
+      lines
+          .append(
+              new JsonWriter()
+                  .object()
+                  .member("itemCount", file.items())
+                  .member("md5Checksum", md5)
+                  .member("etag", file.md5())
+                  .member("dataFileS3Key", folder + file.path())
+                  .endObject()
+                  .toBytes())
+          .append('\n');
+    }
+    put(store, folder + FILES, bucket != null, lines.toBytes());
+    BackupInfo info = manifest.info();
+    put(
+        store,
+        folder + SUMMARY,
+        bucket != null,
+        new JsonWriter()
+            .object()
+            .member("version", "2020-06-30")
+            .member("exportArn", info.arn())
+            .member("startTime", info.created().toString())
+            .member("endTime", now.truncatedTo(ChronoUnit.MILLIS).toString())
+            .member("tableArn", info.tableArn())
+            .member("tableId", info.table().id().toString())
+            .member(
+                "exportTime", info.requireOrigin().time().truncatedTo(ChronoUnit.MILLIS).toString())
+            .member("s3Bucket", bucket)
+            .members(Map.of("s3Prefix", prefix == null ? Json.Null.INSTANCE : new Json.Str(prefix)))
+            .members(
+                Map.of("s3SseAlgorithm", Json.Null.INSTANCE, "s3SseKmsKeyId", Json.Null.INSTANCE))
+            .member("manifestFilesS3Key", folder + FILES)
+            .member("billedSizeBytes", info.bytes())
+            .member("itemCount", info.items())
+            .member("outputFormat", "DYNAMODB_JSON")
+            .member("exportType", "FULL_EXPORT")
+            .endObject()
+            .toBytes());
+  }
+
+  private static void put(BackupStore store, String key, boolean withChecksum, Bytes content) {
+    store.put(key, content);
+    if (withChecksum) {
+      byte[] md5 = Digests.create("MD5").digest(content.array());
+      store.put(
+          key.replaceFirst("\\.json$", CHECKSUM), Bytes.wrap(Base64.getEncoder().encode(md5)));
+    }
+  }
+
+  /** Returns whether a complete folder keeps a file that holds no items. */
+  public static boolean isMetadata(String key) {
+    return key.endsWith(".json") || key.endsWith(CHECKSUM) || key.endsWith("/" + STARTED);
+  }
+
+  /**
+   * Returns the data files of the export in a folder, which may have moved since it was written.
+   */
+  static List<Listed> read(BackupStore store, String folder) {
+    try {
+      List<Listed> files = new ArrayList<>();
+      for (String line :
+          store
+              .get(folder + FILES)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          FILES + " is missing, so the export or its copy is incomplete"))
+              .utf8()
+              .strip()
+              .lines()
+              .toList()) {
+        JsonFields file = JsonFields.parse(Bytes.utf8(line));
+        String key = file.text("dataFileS3Key");
+        files.add(
+            new Listed(
+                folder + "data/" + key.substring(key.lastIndexOf('/') + 1),
+                file.number("itemCount"),
+                file.text("md5Checksum")));
+      }
+      long listed = files.stream().mapToLong(Listed::items).sum();
+      long expected =
+          store
+              .get(folder + SUMMARY)
+              .map(summary -> JsonFields.parse(summary).number("itemCount"))
+              .orElse(listed);
+      if (listed != expected) {
+        throw new IllegalArgumentException(
+            FILES + " lists " + listed + " of " + expected + " items");
+      }
+      return files;
+    } catch (IllegalArgumentException e) {
+      throw new BackupException(
+          "The manifests in '" + folder + "' cannot be used: " + e.getMessage() + ".", e);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.stillpoint.backup.files;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.item.write.ItemAction;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.engine.item.write.PutAction;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.StoredItem;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Reads the files of an import, and validates each item as PutItem does. */
+public final class ImportReader implements ItemSource {
+  private final BackupStore store;
+  private final ImportFormat format;
+  private final TableDefinition table;
+  private final boolean strict;
+  private final List<BackupStore.StoredObject> objects;
+
+  /** The files to read. The checksum is null for files without a manifest. */
+  private final List<AmazonManifests.Listed> files;
+
+  /**
+   * Selects the files. If the objects belong to one export, its manifests say which files to
+   * expect.
+   *
+   * @param objects the objects that the user chose; not empty
+   * @param useManifests false to read exactly these objects
+   * @param strict whether invalid input fails the job instead of being skipped
+   */
+  public ImportReader(
+      BackupStore store,
+      List<BackupStore.StoredObject> objects,
+      boolean useManifests,
+      ImportFormat format,
+      TableDefinition table,
+      boolean strict) {
+    this.strict = strict;
+    this.store = store;
+    this.objects = objects;
+    this.table = table;
+    List<String> exports = useManifests ? findExports(store, objects) : List.of();
+    if (exports.size() > 1) {
+      throw new BackupException(
+          "The source contains "
+              + exports.size()
+              + " exports. Choose one, such as "
+              + exports.get(0));
+    }
+    if (exports.isEmpty()) {
+      this.format = format;
+      files =
+          objects.stream()
+              .map(object -> new AmazonManifests.Listed(object.key(), 0, null))
+              .toList();
+    } else {
+      objects.stream()
+          .filter(object -> !object.key().startsWith(exports.get(0)))
+          .findFirst()
+          .ifPresent(
+              other -> {
+                throw new BackupException(
+                    "The source contains both the export "
+                        + exports.get(0)
+                        + " and other files, such as "
+                        + other.key()
+                        + ". Choose one of them.");
+              });
+      this.format = ImportFormat.EXPORT;
+      files = AmazonManifests.read(store, exports.get(0));
+    }
+  }
+
+  /** Finds the exports, complete or not, to which the objects belong. */
+  private static List<String> findExports(
+      BackupStore store, List<BackupStore.StoredObject> objects) {
+    return objects.stream()
+        .map(
+            object ->
+                object
+                    .key()
+                    .substring(0, object.key().lastIndexOf('/') + 1)
+                    .replaceFirst("(^|/)data/$", "$1"))
+        .distinct()
+        .filter(
+            folder ->
+                !store.list(folder + AmazonManifests.FILES).isEmpty()
+                    || !store.list(folder + AmazonManifests.STARTED).isEmpty())
+        .toList();
+  }
+
+  @Override
+  public int parts() {
+    return files.size();
+  }
+
+  @Override
+  public long estimatedItems() {
+    return files.stream().mapToLong(AmazonManifests.Listed::items).sum();
+  }
+
+  @Override
+  public boolean repeatsKeys() {
+    return true;
+  }
+
+  @Override
+  public String fingerprint() {
+    return Digests.sha256(
+        Bytes.utf8(
+            objects.stream()
+                .map(object -> object.key() + " " + object.size())
+                .collect(Collectors.joining("\n"))));
+  }
+
+  @Override
+  public Items open(int part) {
+    AmazonManifests.Listed file = files.get(part);
+    MessageDigest md5 = Digests.create("MD5");
+    InputStream raw =
+        new DigestInputStream(
+            store
+                .open(file.key())
+                .orElseThrow(() -> new BackupException("The file " + file.key() + " is missing.")),
+            md5);
+    return new FileItems(file.key(), raw, format.compressionOf(file.key())) {
+      @Override
+      ItemParser createParser(InputStream uncompressed) throws IOException {
+        return format.csv()
+            ? new CsvParser(uncompressed, format, table)
+            : JsonLinesParser.validating(uncompressed);
+      }
+
+      @Override
+      void validate(StoredItem item) {
+        new PutAction(item, Precondition.NONE).validate(table, ItemAction.Context.SINGLE);
+      }
+
+      @Override
+      boolean skips(boolean restOfFile) {
+        // An unreadable file of an export is a damaged copy, which can be replaced.
+        return !strict && !(restOfFile && file.md5() != null);
+      }
+
+      @Override
+      void finish(long items) throws IOException {
+        if (file.md5() == null) {
+          return;
+        }
+        raw.transferTo(OutputStream.nullOutputStream());
+        if (items != file.items()
+            || !file.md5().equals(Base64.getEncoder().encodeToString(md5.digest()))) {
+          throw new BackupException(
+              "The file "
+                  + file.key()
+                  + " does not match the checksum and item count in "
+                  + AmazonManifests.FILES
+                  + ". Copy it again.");
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,76 @@
+package io.stillpoint.backup.files;
+
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import java.time.Instant;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Places a backup, or the end of an archive, in the history of its table. Positions can be compared
+ * without trusting a clock, and without a database.
+ *
+ * @param deployment the ID of the deployment that had the table
+ * @param lastSave the time in that deployment's saved state when the backup or archive began, or
+ *     null if it had none. It only identifies that state, and is never compared for order
+ * @param timeline the timeline of the table's instance, or null if it had none
+ * @param era counts, for one table name, the times that the store got data which does not continue
+ *     an earlier log. Unlike a timeline, it spans swaps, short rollbacks and namesakes
+ * @param sequence orders one era. The data has the log's records before this log time, which never
+ *     decreases, whatever the clocks do
+ */
+public record Position(
+    String deployment,
+    @Nullable Instant lastSave,
+    @Nullable String timeline,
+    long era,
+    long sequence) {
+  /** Orders the positions of one table name, earliest first. */
+  public static final Comparator<Position> ORDER =
+      Comparator.comparingLong(Position::era).thenComparingLong(Position::sequence);
+
+  private static final String MEMBER = "position";
+
+  public Position withTimeline(@Nullable String newTimeline) {
+    return new Position(deployment, lastSave, newTimeline, era, sequence);
+  }
+
+  public Position withEra(long newEra) {
+    return new Position(deployment, lastSave, timeline, newEra, sequence);
+  }
+
+  public Position withSequence(long newSequence) {
+    return new Position(deployment, lastSave, timeline, era, newSequence);
+  }
+
+  /** Returns whether the backup or archive began after a state had been saved. */
+  public boolean follows(SavedState state) {
+    return deployment.equals(state.deployment()) && state.time().equals(lastSave);
+  }
+
+  /** Adds this position to an open JSON object. */
+  public void write(JsonWriter out) {
+    out.name(MEMBER)
+        .object()
+        .member("deployment", deployment)
+        .member("lastSave", lastSave == null ? null : lastSave.toString())
+        .member("timeline", timeline)
+        .member("era", era)
+        .member("sequence", sequence)
+        .endObject();
+  }
+
+  /** Reads the position in an object. Returns null if an earlier version wrote that object. */
+  public static @Nullable Position read(JsonFields parent) {
+    if (parent.object().get(MEMBER) == null) {
+      return null;
+    }
+    JsonFields in = parent.child(MEMBER);
+    return new Position(
+        in.text("deployment"),
+        in.object().get("lastSave") == null ? null : in.time("lastSave"),
+        in.object().get("timeline") == null ? null : in.text("timeline"),
+        in.number("era"),
+        in.number("sequence"));
+  }
+}

@@ -1,0 +1,137 @@
+package io.stillpoint.backup.monitor;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupCatalog;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.JobStatus;
+import io.stillpoint.backup.continuous.RestoreSource;
+import io.stillpoint.backup.recovery.StateSaver;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Reports the age of each table's last good backup, and warns about failing backups. Never waits
+ * for the store.
+ */
+@Component(
+    service = {MetricSource.class, HealthCheck.class},
+    property = "hc.name=backups")
+public final class BackupMonitor implements MetricSource, HealthCheck {
+  private final BackupService service;
+  private final NameRegistry registry;
+  private final StateSaver saver;
+
+  @Activate
+  public BackupMonitor(
+      @Reference BackupService service,
+      @Reference NameRegistry registry,
+      @Reference StateSaver saver) {
+    this.saver = saver;
+    this.service = service;
+    this.registry = registry;
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    Map<TableId, Instant> latest = latestBackups();
+    List<Metric> metrics = new ArrayList<>();
+    for (TableRegistration row : registry.listAll(TableData.defaultDeadline())) {
+      Instant time = latest.get(row.table());
+      if (time != null) {
+        double age = Duration.between(time, service.now()).toMillis() / 1000.0;
+        metrics.add(
+            Metric.ofTable(
+                "backup_age_seconds",
+                "Age of the last good backup",
+                row.account(),
+                row.name(),
+                age));
+      }
+      if (time != null || isScheduled(row.name())) {
+        metrics.add(
+            Metric.ofTable(
+                "backup_missing",
+                "Whether a scheduled table has no backup",
+                row.account(),
+                row.name(),
+                time == null ? 1 : 0));
+      }
+    }
+    return metrics;
+  }
+
+  private boolean isScheduled(String table) {
+    return service.stores().settings().schedules().stream()
+        .anyMatch(schedule -> schedule.job().equals("backup") && schedule.covers(table));
+  }
+
+  private Map<TableId, Instant> latestBackups() {
+    return service.maintenance().catalog().list().stream()
+        .map(BackupCatalog.Backup::info)
+        .filter(info -> info.origin() != null)
+        .map(RestoreSource.Backup::new)
+        .sorted(RestoreSource.ORDER)
+        .collect(
+            Collectors.toMap(
+                backup -> backup.table().id(), RestoreSource::time, (earlier, later) -> later));
+  }
+
+  @Override
+  public Result execute() {
+    Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
+    problems.add(service.stores().problem());
+    // The saver often fails for a cause that is listed already.
+    problems.removeIf(saver.problem()::endsWith);
+    problems.add(saver.problem());
+    try {
+      problems.addAll(failures(service, registry, BackupJob.Kind.BACKUP));
+    } catch (StorageException | ServiceException | BackupException e) {
+      problems.add(e.getMessage());
+    }
+    problems.remove("");
+    return problems.isEmpty()
+        ? new Result(Result.Status.OK, "No failed backups")
+        : new Result(Result.Status.WARN, String.join(" ", problems));
+  }
+
+  /** Describes the tables whose last job of a kind has failed. */
+  static List<String> failures(BackupService service, NameRegistry registry, BackupJob.Kind kind) {
+    Map<TableId, BackupJob> latest = new HashMap<>();
+    service.jobs().all().stream()
+        .filter(job -> job.kind() == kind && job.status().isFinished())
+        .forEach(job -> latest.put(job.table().id(), job));
+    return registry.listAll(TableData.defaultDeadline()).stream()
+        .map(row -> latest.get(row.table()))
+        .filter(job -> job != null && job.status().state() == JobStatus.State.FAILED)
+        .map(
+            job ->
+                (kind == BackupJob.Kind.BACKUP
+                        ? "The last backup of '"
+                        : "The last verification of '")
+                    + job.table().name()
+                    + "' failed: "
+                    + job.status().problem())
+        .toList();
+  }
+}

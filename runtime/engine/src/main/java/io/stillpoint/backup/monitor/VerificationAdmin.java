@@ -1,0 +1,141 @@
+package io.stillpoint.backup.monitor;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupJob.Kind;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.Verifications;
+import io.stillpoint.backup.admin.TableVerifier;
+import io.stillpoint.backup.verify.Verification;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.TableRef;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Implements {@link TableVerifier}, and warns about mismatches without naming their keys. */
+@Component(
+    service = {TableVerifier.class, MetricSource.class, HealthCheck.class},
+    property = "hc.name=verification")
+public final class VerificationAdmin implements TableVerifier, MetricSource, HealthCheck {
+  private final BackupService service;
+  private final NameRegistry registry;
+
+  @Activate
+  public VerificationAdmin(@Reference BackupService service, @Reference NameRegistry registry) {
+    this.service = service;
+    this.registry = registry;
+  }
+
+  @Override
+  public String start(String account, String table, boolean archive, boolean repair, long rate) {
+    if (rate < 0) {
+      throw new AdminException("The rate must not be negative.");
+    }
+    return AdminErrors.translate(
+        "job:list",
+        () -> {
+          TableDefinition found =
+              service.findSource(account, TableRef.of(table), TableData.defaultDeadline());
+          if (archive && !ChangeLogSettings.of(found).hasRecovery()) {
+            throw new AdminException(
+                "Table '" + table + "' has no archive: its point-in-time recovery is disabled.");
+          }
+          return service
+              .start(
+                  service
+                      .newJob(Kind.VERIFY, found)
+                      .with(Parameter.ARCHIVE, archive ? "true" : null)
+                      .with(Parameter.REPAIR, repair ? "true" : null)
+                      .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
+              .id();
+        });
+  }
+
+  @Override
+  public List<Summary> list() {
+    return AdminErrors.translate(
+        "table:verifications",
+        () -> {
+          Map<TableId, List<Verification>> results =
+              new Verifications(registry)
+                  .list().stream().collect(Collectors.groupingBy(Verification::table));
+          return registry.listAll(TableData.defaultDeadline()).stream()
+              .sorted(Comparator.comparing(TableRegistration::name))
+              .flatMap(
+                  row ->
+                      results.getOrDefault(row.table(), List.of()).stream()
+                          .map(result -> summarize(row, result)))
+              .toList();
+        });
+  }
+
+  private static Summary summarize(TableRegistration row, Verification result) {
+    return new Summary(
+        row.account(),
+        row.name(),
+        result.archive() ? "archive" : "table",
+        result.time(),
+        result.items(),
+        result.mismatches(),
+        result.repaired(),
+        result.findings());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    List<Metric> metrics = new ArrayList<>();
+    for (Summary last : list()) {
+      Map<String, String> labels =
+          Map.of("account", last.account(), "table", last.table(), "scope", last.scope());
+      double age = Duration.between(last.time(), service.now()).toMillis() / 1000.0;
+      metrics.add(
+          new Metric("verification_age_seconds", "Age of the last verification", labels, age));
+      metrics.add(
+          new Metric(
+              "verification_mismatches",
+              "Unrepaired mismatches",
+              labels,
+              (double) last.unrepaired()));
+    }
+    return metrics;
+  }
+
+  @Override
+  public Result execute() {
+    List<String> problems = new ArrayList<>();
+    try {
+      list().stream()
+          .filter(last -> last.unrepaired() > 0)
+          .map(
+              last ->
+                  "The %s verification of '%s' found mismatches: %d; see table:verifications."
+                      .formatted(last.scope(), last.table(), last.unrepaired()))
+          .forEach(problems::add);
+      problems.addAll(BackupMonitor.failures(service, registry, Kind.VERIFY));
+    } catch (AdminException | StorageException | ServiceException e) {
+      problems.add("Cannot read the results: " + e.getMessage());
+    }
+    return problems.isEmpty()
+        ? new Result(Result.Status.OK, "No known mismatches")
+        : new Result(Result.Status.WARN, String.join(" ", problems));
+  }
+}

@@ -1,0 +1,175 @@
+package io.stillpoint.backup.recovery;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableState;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.continuous.KnownTimelines;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the deployment's {@link SavedState} current. Every server does so and compares with the
+ * stored file, so the next pass repairs an outdated write. Thread-safe.
+ */
+@Component(service = StateSaver.class, immediate = true)
+public final class StateSaver {
+  /** How often an unchanged state is saved, so that its time shows when the deployment was lost. */
+  private static final Duration HEARTBEAT = Duration.ofMinutes(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final BackupService service;
+  private final KeyRecovery keys;
+  private final Scheduler scheduler;
+  private volatile String problem = "";
+
+  @Activate
+  public StateSaver(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference BackupService service,
+      @Reference KeyRing ring) {
+    this.backends = backends;
+    this.registry = registry;
+    this.service = service;
+    keys = new KeyRecovery(ring);
+    scheduler = new Scheduler(backends.clock(), "state-saver", 1);
+  }
+
+  @Activate
+  void start() {
+    scheduler.repeat(this::run, INTERVAL, INTERVAL);
+  }
+
+  /** Returns why the last pass failed, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
+  /** Runs one pass on the calling thread. */
+  public synchronized void run() {
+    try {
+      BackupStore store = service.stores().store();
+      // An empty directory is not in use, or not mounted.
+      if (service.stores().settings().store().s3() != null || !store.folders("").isEmpty()) {
+        save(store);
+      }
+      problem = "";
+    } catch (BackupException | StorageException | ServiceException e) {
+      String found = "Cannot save the table settings and access keys: " + e.getMessage();
+      if (problem.isEmpty() && !scheduler.isClosed()) {
+        LOG.warn("{}", found);
+      }
+      problem = found;
+    }
+  }
+
+  private void save(BackupStore store) {
+    Instant now = service.now();
+    List<TableRegistration> rows = registry.listAll(TableData.defaultDeadline());
+    Map<String, String> active = keys.activeRows();
+    if (rows.isEmpty() && active.isEmpty() && service.findDeployment().isEmpty()) {
+      return;
+    }
+    String id = service.deployment();
+    Optional<SavedState> previous = SavedState.loadIntact(store, id);
+    if (previous.isEmpty()) {
+      SavedState.requireKeys(store);
+    }
+    new StoreOwner(registry).renew(store, id);
+    // After a recovery, the state may be the only record of a revocation.
+    Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
+    List<SavedState.Table> known = previous.map(SavedState::tables).orElse(List.of());
+    KnownTimelines timelines = service.continuous().timelines();
+    List<SavedState> earlier = previous.stream().toList();
+    SavedState next =
+        new SavedState(
+            id,
+            now,
+            describe(rows, known),
+            active,
+            revoked,
+            timelines.abandoned(earlier),
+            timelines.superseded(earlier));
+    if (previous
+        .filter(next::matches)
+        .filter(state -> Duration.between(state.time(), now).abs().compareTo(HEARTBEAT) < 0)
+        .isEmpty()) {
+      next.save(store);
+    }
+  }
+
+  /** Keeps the known definition of a table whose instance is down or has lost it. */
+  private List<SavedState.Table> describe(
+      List<TableRegistration> rows, List<SavedState.Table> known) {
+    Map<TableId, TableDefinition> definitions = new HashMap<>();
+    known.forEach(table -> definitions.put(table.id(), table.definition()));
+    Map<String, Map<TableId, StoredTable>> catalogs = new HashMap<>();
+    List<SavedState.Table> tables = new ArrayList<>();
+    for (TableRegistration row : rows) {
+      StoredTable stored = catalogs.computeIfAbsent(row.instance(), this::catalog).get(row.table());
+      if (stored != null && stored.state() != TableState.LIVE) {
+        continue;
+      }
+      TableDefinition definition = definitions.get(row.table());
+      try {
+        definition = stored == null ? definition : TableDocument.decode(stored.document());
+      } catch (IllegalArgumentException e) {
+        // Requests report the damaged definition. It must not stop the saving of other tables.
+      }
+      if (definition != null && definition.status() == TableStatus.DELETING) {
+        continue;
+      }
+      tables.add(
+          new SavedState.Table(row.table(), row.account(), row.name(), row.instance(), definition));
+    }
+    return tables;
+  }
+
+  private Map<TableId, StoredTable> catalog(String instance) {
+    try {
+      return backends.unleased(instance).tables(TableData.defaultDeadline()).stream()
+          .collect(Collectors.toMap(StoredTable::id, table -> table));
+    } catch (StorageException | ServiceException e) {
+      return Map.of();
+    }
+  }
+
+  @Deactivate
+  public void close() {
+    scheduler.close();
+  }
+}

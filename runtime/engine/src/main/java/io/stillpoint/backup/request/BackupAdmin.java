@@ -1,0 +1,248 @@
+package io.stillpoint.backup.request;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.BackupCatalog;
+import io.stillpoint.backup.BackupCatalog.Backup;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupJob.Kind;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.config.BackupSettings;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.model.CreateBackup;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.RestoreTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Implements {@link Backups}, with the same validation as the API. */
+@Component(service = Backups.class)
+public final class BackupAdmin implements Backups {
+  private final BackupService service;
+  private final BackupOperations operations;
+  private final TableOperations tables;
+
+  @Activate
+  public BackupAdmin(
+      @Reference BackupService service,
+      @Reference BackupOperations operations,
+      @Reference TableOperations tables) {
+    this.service = service;
+    this.operations = operations;
+    this.tables = tables;
+  }
+
+  private static <T> T run(Supplier<T> command) {
+    return AdminErrors.translate("job:list", command);
+  }
+
+  @Override
+  public String create(String account, String table, String name, long rate) {
+    return run(
+        () -> {
+          CreateBackup request =
+              CreateBackup.from(
+                  new Json.Obj(
+                      Map.of("TableName", new Json.Str(table), "BackupName", new Json.Str(name))));
+          TableDefinition source =
+              service.findSource(account, request.table(), TableData.defaultDeadline());
+          return service
+              .startWriting(
+                  service
+                      .newJob(Kind.BACKUP, source)
+                      .with(Parameter.NAME, name)
+                      .with(Parameter.RATE, rate == 0 ? null : Long.toString(rate)))
+              .id();
+        });
+  }
+
+  @Override
+  public List<BackupSummary> list() {
+    return run(
+        () ->
+            service.catalog().list().stream()
+                .map(BackupAdmin::summarize)
+                .sorted(Comparator.comparing(BackupSummary::time))
+                .toList());
+  }
+
+  @Override
+  public BackupSummary verify(String backup, Consumer<Progress> progress) {
+    return run(
+        () -> {
+          Backup found = findAvailable(backup);
+          Instant start = service.now();
+          ItemSource reader = service.open(found.info());
+          try {
+            while (!reader.prepare(TableData.defaultDeadline())) {
+              progress.accept(
+                  new Progress(0, found.info().items(), Duration.between(start, service.now())));
+            }
+          } finally {
+            reader.close();
+          }
+          long done = 0;
+          for (int part = 0; part < reader.parts(); part++) {
+            try (ItemSource.Items items = reader.open(part)) {
+              while (items.next() != null) {
+                done++;
+              }
+            }
+            progress.accept(
+                new Progress(
+                    done, reader.estimatedItems(), Duration.between(start, service.now())));
+          }
+          return summarize(found);
+        });
+  }
+
+  @Override
+  public String restore(String backup, String table, String instance) {
+    return run(() -> operations.restore(findAvailable(backup), target(table), instance).id());
+  }
+
+  static RestoreTarget target(String table) {
+    return RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(table))));
+  }
+
+  @Override
+  public void delete(String backup) {
+    run(
+        () -> {
+          service.delete(findAvailable(backup).info());
+          return null;
+        });
+  }
+
+  @Override
+  public SyncSummary sync() {
+    BackupCatalog.SyncResult result = run(() -> service.maintenance().sync());
+    return new SyncSummary(result.added(), result.removed(), result.problems());
+  }
+
+  @Override
+  public String importTable(ImportRequest request) {
+    Path path = resolve(request.path());
+    Json.Obj schema = parseSchema(request.definition());
+    ImportFormat format =
+        new ImportFormat(
+            request.csvDelimiter() != null,
+            null,
+            Objects.requireNonNullElse(request.csvDelimiter(), ','),
+            List.of());
+    if (!request.account().matches("\\d{12}")) {
+      throw new AdminException("An account ID has 12 digits.");
+    }
+    return run(
+        () -> {
+          BackupJob job =
+              operations
+                  .planImport(request.account(), target(request.table()).toCreateTable(schema))
+                  .with(Parameter.PATH, path.toString())
+                  .with(Parameter.FORMAT, format.encode());
+          return service
+              .startLoading(
+                  job,
+                  tables.place(job.table().name(), request.instance(), TableData.defaultDeadline()))
+              .id();
+        });
+  }
+
+  private static Path resolve(Path path) {
+    try {
+      if (!path.isAbsolute() || path.toRealPath().getParent() == null) {
+        throw new AdminException(
+            "Give the absolute path of a file or folder: the server reads it and has its own working directory.");
+      }
+      return path.toRealPath();
+    } catch (IOException e) {
+      throw new AdminException(path + " does not exist, or the server may not read it.");
+    }
+  }
+
+  private static Json.Obj parseSchema(String definition) {
+    try {
+      return TableSchema.ofDefinition(JsonFields.parse(Bytes.utf8(definition)).object());
+    } catch (IllegalArgumentException e) {
+      throw new AdminException("The table definition cannot be read: " + e.getMessage() + ".");
+    }
+  }
+
+  private Backup findAvailable(String backup) {
+    List<Backup> found =
+        service.catalog().list().stream()
+            .filter(
+                each ->
+                    List.of(each.info().id(), each.info().arn(), each.info().name())
+                        .contains(backup))
+            .toList();
+    if (found.size() != 1) {
+      throw new AdminException(
+          (found.isEmpty() ? "There is no backup '" : "Several backups are named '")
+              + backup
+              + "'. Use an ID from backup:list.");
+    }
+    if (found.get(0).state() != BackupCatalog.State.AVAILABLE) {
+      throw new AdminException("Backup '" + backup + "' is still being created; see job:list.");
+    }
+    return found.get(0);
+  }
+
+  private static BackupSummary summarize(Backup backup) {
+    BackupInfo info = backup.info();
+    Optional<BackupInfo.Origin> origin = Optional.ofNullable(info.origin());
+    return new BackupSummary(
+        info.id(),
+        info.arn(),
+        info.name(),
+        info.table().account(),
+        info.table().name(),
+        backup.state().name(),
+        origin.map(known -> known.consistency().name()).orElse(""),
+        origin.map(BackupInfo.Origin::backend).orElse(""),
+        origin.map(BackupInfo.Origin::time).orElse(info.created()),
+        info.items(),
+        info.bytes());
+  }
+
+  @Override
+  public List<Path> folders() {
+    try {
+      BackupSettings settings = service.stores().settings();
+      Stream<Path> buckets =
+          settings.buckets().values().stream()
+              .map(bucket -> bucket.location().directory())
+              .filter(folder -> folder != null && Files.isWritable(folder));
+      return Stream.concat(Stream.ofNullable(settings.store().directory()), buckets).toList();
+    } catch (BackupException e) {
+      // The check "backups" reports an invalid configuration.
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,377 @@
+package io.stillpoint.backup.request;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.BackupCatalog;
+import io.stillpoint.backup.BackupCatalog.Backup;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupJob.Kind;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.RestoreSummary;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.CreateBackup;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.ListBackups;
+import io.stillpoint.protocol.model.ResourceArn;
+import io.stillpoint.protocol.model.RestoreTableToPointInTime;
+import io.stillpoint.protocol.model.RestoreTarget;
+import io.stillpoint.protocol.model.TableRef;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Implements the on-demand backup operations, and provides those for imports and exports (DDB-6).
+ * Thread-safe.
+ */
+@Component(service = BackupOperations.class)
+public final class BackupOperations {
+  private final BackupService service;
+  private final TableOperations tables;
+  private final TransferOperations transfers;
+  private final ContinuousBackupOperations continuous;
+
+  @Activate
+  public BackupOperations(@Reference BackupService service, @Reference TableOperations tables) {
+    this.service = service;
+    this.tables = tables;
+    continuous = new ContinuousBackupOperations(service, tables);
+    tables.setDeletionGuard(continuous::requireStore);
+    transfers = new TransferOperations(service, tables, continuous);
+  }
+
+  /** Returns the operations by API name. */
+  public Map<String, Operation> operations() {
+    Map<String, Operation> operations = new HashMap<>(transfers.operations());
+    operations.putAll(
+        Map.of(
+            "CreateBackup",
+            this::createBackup,
+            "DescribeBackup",
+            this::describeBackup,
+            "ListBackups",
+            this::listBackups,
+            "DeleteBackup",
+            this::deleteBackup,
+            "RestoreTableFromBackup",
+            this::restoreTable));
+    operations.putAll(continuous.operations());
+    operations.put("RestoreTableToPointInTime", this::restoreToPointInTime);
+    return operations;
+  }
+
+  private Call createBackup(Caller caller, Json.Obj json) {
+    CreateBackup request = CreateBackup.from(json);
+    return Call.control(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          BackupJob job =
+              service.startWriting(
+                  service
+                      .newJob(
+                          Kind.BACKUP,
+                          service.findSource(caller.account(), request.table(), deadline))
+                      .with(Parameter.NAME, request.name()));
+          return writeDetails(
+                  new JsonWriter().object().name("BackupDetails").object(),
+                  BackupCatalog.creating(job))
+              .endObject()
+              .endObject()
+              .toBytes();
+        });
+  }
+
+  private Call describeBackup(Caller caller, Json.Obj json) {
+    ResourceArn arn = ResourceArn.from(json, "Backup");
+    return Call.control(List.of(arn.table()), (deadline, memory) -> describe(find(caller, arn)));
+  }
+
+  private Call deleteBackup(Caller caller, Json.Obj json) {
+    ResourceArn arn = ResourceArn.from(json, "Backup");
+    return Call.control(
+        List.of(arn.table()),
+        (deadline, memory) -> {
+          BackupInfo backup = find(caller, arn).info();
+          service.delete(backup);
+          return describe(new Backup(backup, BackupCatalog.State.DELETED));
+        });
+  }
+
+  private Call listBackups(Caller caller, Json.Obj json) {
+    ListBackups request = ListBackups.from(json);
+    return Call.control(
+        List.of(),
+        (deadline, memory) -> {
+          List<Backup> backups =
+              service.catalog().list(caller.account()).stream()
+                  .filter(
+                      backup ->
+                          request.includes(typeOf(backup.info()))
+                              && request.query().selects(backup.info().table(), backup.info().id()))
+                  .filter(
+                      backup ->
+                          caller.maySee(
+                              backup.info().table().account(), backup.info().table().name()))
+                  .filter(
+                      backup ->
+                          !backup.info().created().isBefore(request.earliest())
+                              && backup.info().created().isBefore(request.latest()))
+                  .toList();
+          int limit = request.query().limit();
+          JsonWriter out = new JsonWriter().object().name("BackupSummaries").array();
+          backups.stream()
+              .limit(limit)
+              .forEach(
+                  backup ->
+                      writeDetails(writeTable(out.object(), backup.info()), backup).endObject());
+          return out.endArray()
+              .member(
+                  "LastEvaluatedBackupArn",
+                  backups.size() > limit ? backups.get(limit - 1).info().arn() : null)
+              .endObject()
+              .toBytes();
+        });
+  }
+
+  private Call restoreToPointInTime(Caller caller, Json.Obj json) {
+    RestoreTableToPointInTime request = RestoreTableToPointInTime.from(json);
+    return Call.control(
+        List.of(request.source(), request.target().table()),
+        (deadline, memory) ->
+            describeRestored(restore(caller.account(), request, null, null, deadline)));
+  }
+
+  /**
+   * Starts a point-in-time restore.
+   *
+   * @param archive the ID of the archive that an operator has chosen, or null
+   * @param instance null for the configured placement
+   */
+  public BackupJob restore(
+      String account,
+      RestoreTableToPointInTime request,
+      @Nullable String archive,
+      @Nullable String instance,
+      Deadline deadline) {
+    RecoveryWindow window = continuous.forRestore(account, request, archive, deadline);
+    Instant time = Objects.requireNonNullElse(request.time(), window.latest());
+    String arn = new JsonFields(tables.describe(window.table())).text("TableArn");
+    BackupJob job =
+        planRestore(window.table(), request.target(), new RestoreSummary("", arn, time));
+    return startRestore(job.with(Parameter.SOURCE, window.source(time)), instance);
+  }
+
+  private Call restoreTable(Caller caller, Json.Obj json) {
+    RestoreTarget target = RestoreTarget.from(json);
+    ResourceArn arn = ResourceArn.from(json, "Backup");
+    return Call.control(
+        List.of(arn.table(), target.table()),
+        (deadline, memory) -> describeRestored(restore(find(caller, arn), target, null)));
+  }
+
+  /**
+   * Starts restoring a backup in its own account. A null instance selects the configured placement.
+   */
+  public BackupJob restore(Backup backup, RestoreTarget target, @Nullable String instance) {
+    BackupInfo info = backup.info();
+    if (backup.state() != BackupCatalog.State.AVAILABLE) {
+      throw new ServiceException(ErrorType.BACKUP_IN_USE, "Backup is being created: " + info.arn());
+    }
+    return startRestore(
+        planRestore(
+                info.table(),
+                target,
+                new RestoreSummary(info.arn(), info.tableArn(), info.requireOrigin().time()))
+            .with(Parameter.FOLDER, info.folder()),
+        instance);
+  }
+
+  /**
+   * Applies the overrides and returns a job for {@link #startRestore}. The caller adds its FOLDER
+   * or SOURCE.
+   */
+  public BackupJob planRestore(
+      TableDefinition source, RestoreTarget target, RestoreSummary summary) {
+    Json.Obj schema =
+        TableSchema.withEncryption(
+            tables.describe(source.withIndexes(source.maintainedIndexes(), source.nextSpace())));
+    TableDefinition table = tables.define(source.account(), target.toCreateTable(schema), null);
+    for (IndexDefinition index : table.indexes()) {
+      // API Reference, RestoreTableFromBackup: "The indexes provided should match existing
+      // secondary indexes."
+      if (source
+          .index(index.name())
+          .filter(
+              old ->
+                  old.kind() == index.kind()
+                      && old.key().equals(index.key())
+                      && Objects.equals(old.vector(), index.vector())
+                      && old.projection().type() == index.projection().type()
+                      && Set.copyOf(old.projection().nonKeyAttributes())
+                          .equals(Set.copyOf(index.projection().nonKeyAttributes())))
+          .isEmpty()) {
+        throw ServiceException.invalidParameter(
+            "Index "
+                + index.name()
+                + " does not match a secondary index of the source table and cannot be created during restore");
+      }
+    }
+    return service.newJob(Kind.RESTORE, table.with(RestoreSummary.SETTING, summary));
+  }
+
+  /**
+   * Creates the table of a planned restore and starts filling it. A null instance selects the
+   * configured placement.
+   */
+  public BackupJob startRestore(BackupJob job, @Nullable String instance) {
+    try {
+      return service.startLoading(
+          job, tables.place(job.table().name(), instance, TableData.defaultDeadline()));
+    } catch (ServiceException e) {
+      throw e.type() == ErrorType.RESOURCE_IN_USE ? nameTaken(job.table(), e) : e;
+    }
+  }
+
+  private ServiceException nameTaken(TableDefinition target, ServiceException failure) {
+    TableInfo other =
+        tables
+            .findIfPresent(
+                target.account(), TableRef.of(target.name()), TableData.defaultDeadline())
+            .orElse(null);
+    if (other == null || other.status() != TableStatus.CREATING) {
+      return new ServiceException(ErrorType.TABLE_ALREADY_EXISTS, Throwables.message(failure));
+    }
+    String activity =
+        other
+            .definition()
+            .setting(RestoreSummary.SETTING)
+            .map(
+                origin ->
+                    origin.backupArn().isEmpty()
+                        ? "restored from table: " + origin.tableArn()
+                        : "restored from backup: " + origin.backupArn())
+            .orElse("created");
+    return new ServiceException(
+        ErrorType.TABLE_IN_USE, "Table: " + target.name() + " is already being " + activity);
+  }
+
+  /** Returns an import job, to which the caller adds the source. */
+  public BackupJob planImport(String account, CreateTable request) {
+    return transfers.planImport(account, request);
+  }
+
+  /** Returns the response of either restore operation. */
+  public Bytes describeRestored(BackupJob job) {
+    return new JsonWriter()
+        .object()
+        .members(Map.of("TableDescription", tables.describe(job.table())))
+        .endObject()
+        .toBytes();
+  }
+
+  private Backup find(Caller caller, ResourceArn arn) {
+    return service
+        .catalog()
+        .find(caller.account(), arn.table().name(), arn.id())
+        .filter(backup -> caller.account().equals(arn.table().account()))
+        .orElseThrow(
+            () -> {
+              // The API has no status for a failed backup, so this message is the only way to tell
+              // a client why.
+              String reason =
+                  transfers
+                      .find(caller, arn, Kind.BACKUP)
+                      .map(job -> ClientMessages.withoutCause(job.status().problem()))
+                      .orElse("");
+              return new ServiceException(
+                  ErrorType.BACKUP_NOT_FOUND,
+                  "Backup not found: "
+                      + arn.text()
+                      + (reason.isEmpty() ? "" : ". The backup failed: " + reason));
+            });
+  }
+
+  private Bytes describe(Backup backup) {
+    BackupInfo info = backup.info();
+    Json.Obj description = tables.describe(info.table());
+    Json.Obj schema = TableSchema.of(description);
+    JsonWriter out = new JsonWriter().object().name("BackupDescription").object();
+    writeDetails(out.name("BackupDetails").object(), backup).endObject();
+    writeTable(out.name("SourceTableDetails").object(), info)
+        .member("TableSizeBytes", info.bytes())
+        .member("ItemCount", info.items())
+        .time("TableCreationDateTime", info.table().created())
+        .members(
+            TableSchema.pick(
+                schema, "KeySchema", "BillingMode", "ProvisionedThroughput", "OnDemandThroughput"))
+        .endObject();
+    out.name("SourceTableFeatureDetails")
+        .object()
+        .members(
+            TableSchema.pick(
+                schema, "LocalSecondaryIndexes", "GlobalSecondaryIndexes", "VectorIndexes"))
+        .members(TableSchema.pick(description, "SSEDescription"));
+    if (description.get("StreamSpecification") != null) {
+      out.members(Map.of("StreamDescription", description.get("StreamSpecification")));
+    }
+    info.table()
+        .setting(TimeToLive.SETTING)
+        .ifPresent(
+            ttl ->
+                out.name("TimeToLiveDescription")
+                    .object()
+                    .member("TimeToLiveStatus", "ENABLED")
+                    .member("AttributeName", ttl.attribute())
+                    .endObject());
+    return out.endObject().endObject().endObject().toBytes();
+  }
+
+  private static String typeOf(BackupInfo info) {
+    return info.isSystem() ? "SYSTEM" : "USER";
+  }
+
+  private static JsonWriter writeTable(JsonWriter out, BackupInfo info) {
+    return out.member("TableName", info.table().name())
+        .member("TableId", info.table().id().toString())
+        .member("TableArn", info.tableArn());
+  }
+
+  /** Consistency is Stillpoint's own member, which SDKs ignore. */
+  private static JsonWriter writeDetails(JsonWriter out, Backup backup) {
+    BackupInfo info = backup.info();
+    return out.member("BackupArn", info.arn())
+        .member("BackupName", info.name())
+        .member("BackupSizeBytes", info.bytes())
+        .member("BackupStatus", backup.state().name())
+        .member("BackupType", typeOf(info))
+        .time("BackupExpiryDateTime", info.expiry())
+        .time("BackupCreationDateTime", info.created())
+        .member("Consistency", info.origin() == null ? null : info.origin().consistency().name());
+  }
+}

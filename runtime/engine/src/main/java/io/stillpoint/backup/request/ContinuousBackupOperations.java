@@ -1,0 +1,291 @@
+package io.stillpoint.backup.request;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.continuous.TableArchives;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.RestoreTableToPointInTime;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
+import io.stillpoint.protocol.model.UpdateContinuousBackups;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements UpdateContinuousBackups and DescribeContinuousBackups, and selects the archive for a
+ * restore or export. Thread-safe.
+ */
+final class ContinuousBackupOperations {
+  /** How long enabling waits for the first base, so that a small table is restorable at once. */
+  private static final Duration FIRST_WINDOW_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+
+  private final BackupService service;
+  private final TableOperations tables;
+
+  ContinuousBackupOperations(BackupService service, TableOperations tables) {
+    this.service = service;
+    this.tables = tables;
+    tables.defineUpdate(
+        "UpdateContinuousBackups",
+        (table, json) -> apply(table, UpdateContinuousBackups.from(json)));
+  }
+
+  Map<String, Operation> operations() {
+    return Map.of(
+        "UpdateContinuousBackups", this::update, "DescribeContinuousBackups", this::describe);
+  }
+
+  private Call describe(Caller caller, Json.Obj json) {
+    TableRef ref = TableRequest.from(json).table();
+    return Call.control(
+        List.of(ref),
+        (deadline, memory) -> description(find(caller.account(), ref, deadline), Duration.ZERO));
+  }
+
+  private Call update(Caller caller, Json.Obj json) {
+    UpdateContinuousBackups request = UpdateContinuousBackups.from(json);
+    return Call.control(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          find(caller.account(), request.table(), deadline);
+          if (request.enabled()) {
+            service.requireSharedStore();
+          } else {
+            Optional<TableDefinition> sealed =
+                service.skipSystemBackup(caller.account(), request.table(), deadline);
+            if (sealed.isPresent()) {
+              return description(sealed.get(), Duration.ZERO);
+            }
+          }
+          TableInfo updated = tables.alter(caller.account(), request, deadline);
+          service.continuous().wake();
+          return description(
+              updated.definition(), updated.isPending() ? Duration.ZERO : FIRST_WINDOW_WAIT);
+        });
+  }
+
+  private TableDefinition apply(TableInfo table, UpdateContinuousBackups request) {
+    if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
+      throw new ServiceException(
+          ErrorType.CONTINUOUS_BACKUPS_UNAVAILABLE,
+          "Continuous backups cannot be changed while table "
+              + table.name()
+              + " is "
+              + table.status());
+    }
+    ChangeLogSettings current = ChangeLogSettings.of(table.definition());
+    ChangeLogSettings next =
+        request.enabled()
+            ? current.withRecovery(request.days(), service.now())
+            : current.withoutRecovery();
+    return next.equals(current)
+        ? table.definition()
+        : table.definition().with(ChangeLogSettings.SETTING, next);
+  }
+
+  private Bytes description(TableDefinition table, Duration wait) {
+    ChangeLogSettings settings = ChangeLogSettings.of(table);
+    JsonWriter out = new JsonWriter().object().name("ContinuousBackupsDescription").object();
+    out.member("ContinuousBackupsStatus", "ENABLED")
+        .name("PointInTimeRecoveryDescription")
+        .object();
+    out.member("PointInTimeRecoveryStatus", settings.hasRecovery() ? "ENABLED" : "DISABLED");
+    if (settings.hasRecovery()) {
+      out.member("RecoveryPeriodInDays", settings.recoveryDays());
+      awaitWindow(table, Deadline.after(wait))
+          .ifPresent(
+              window ->
+                  out.time("EarliestRestorableDateTime", window.earliest())
+                      .time("LatestRestorableDateTime", window.latest()));
+    }
+    return out.endObject().endObject().endObject().toBytes();
+  }
+
+  private Optional<RecoveryWindow> awaitWindow(TableDefinition table, Deadline until) {
+    try {
+      while (true) {
+        Optional<RecoveryWindow> window = latest(table);
+        if (window.isPresent() || until.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
+          return window;
+        }
+      }
+    } catch (BackupException e) {
+      // Nothing is restorable while the store fails. The health check reports the cause.
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Rejects the deletion of a table that would stay DELETING because its archive cannot be
+   * completed.
+   */
+  void requireStore(TableDefinition table) {
+    try {
+      if (ChangeLogSettings.of(table).hasRecovery()) {
+        latest(table);
+      }
+    } catch (BackupException e) {
+      throw new ServiceException(
+          ErrorType.SERVICE_UNAVAILABLE,
+          "Table '"
+              + table.name()
+              + "' was not deleted, because its latest writes cannot be archived."
+              + " Try again, or disable point-in-time recovery to delete it without them. "
+              + ClientMessages.of(BackupService.toError(e)));
+    }
+  }
+
+  private <T> T callStore(Supplier<T> call) {
+    return service
+        .storeCalls()
+        .call(Deadline.after(STORE_TIMEOUT), call)
+        .orElseThrow(
+            () -> new BackupException("The backup store did not respond in time.", true, null));
+  }
+
+  private Optional<RecoveryWindow> latest(TableDefinition table) {
+    return callStore(() -> service.continuous().latest(table));
+  }
+
+  /** Returns the window from which an existing table is exported. */
+  RecoveryWindow forExport(TableDefinition table, Instant time) {
+    TableArchives archives = callStore(() -> service.continuous().archives(table));
+    List<RecoveryWindow> own =
+        archives.windows().stream()
+            .filter(window -> window.table().id().equals(table.id()))
+            .toList();
+    return archives
+        .ofTable(table.id(), time)
+        .orElseThrow(() -> notRestorable(own, table.name(), time, ErrorType.INVALID_EXPORT_TIME));
+  }
+
+  /**
+   * Returns the window for a restore. Earlier tables with the source's name count, and the source
+   * need not exist or be available.
+   *
+   * @param archive the ID of the archive that an operator has chosen, or null
+   */
+  RecoveryWindow forRestore(
+      String account,
+      RestoreTableToPointInTime request,
+      @Nullable String archive,
+      Deadline deadline) {
+    TableRef source = request.source();
+    if (!source.belongsTo(account)) {
+      throw notFound(source);
+    }
+    String name = source.name();
+    Instant time = request.time();
+    TableArchives all = callStore(() -> service.continuous().archives(account, name));
+    Optional<TableDefinition> existing = findUnlessArchived(account, source, all, deadline);
+    TableArchives archives = existing.map(all::withoutDisabled).orElse(all);
+    Optional<RecoveryWindow> selected =
+        archive != null
+            ? archives.ofArchive(archive, time)
+            : select(archives, service.findRegistered(account, name, deadline).orElse(null), time);
+    RecoveryWindow window =
+        selected.orElseThrow(
+            () -> notRestorable(archives.windows(), name, time, ErrorType.INVALID_RESTORE_TIME));
+    boolean inUse = existing.filter(table -> table.status() != TableStatus.DELETING).isPresent();
+    if (inUse && archive == null && time == null) {
+      service.continuous().requireCurrent(archives, window);
+    }
+    return window;
+  }
+
+  /** While a table has the name, only an explicit time can refer to an earlier one. */
+  private static Optional<RecoveryWindow> select(
+      TableArchives archives, @Nullable TableId registered, @Nullable Instant time) {
+    if (registered == null) {
+      return archives.ofLastTable(time);
+    }
+    Optional<RecoveryWindow> own = archives.ofTable(registered, time);
+    return own.isPresent() || time == null ? own : archives.ofLastTable(time);
+  }
+
+  /** Returns empty for a table that is gone or unavailable, provided that it has archives. */
+  private Optional<TableDefinition> findUnlessArchived(
+      String account, TableRef ref, TableArchives archives, Deadline deadline) {
+    try {
+      return Optional.of(find(account, ref, deadline));
+    } catch (ServiceException | StorageException e) {
+      if (archives.isEmpty()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static ServiceException notRestorable(
+      List<RecoveryWindow> windows, String table, @Nullable Instant time, ErrorType invalidTime) {
+    if (windows.isEmpty()) {
+      return new ServiceException(
+          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
+          "Point in time recovery is not enabled for table '"
+              + table
+              + "', or its first base copy is not complete");
+    }
+    if (time == null) {
+      return new ServiceException(
+          ErrorType.POINT_IN_TIME_RECOVERY_UNAVAILABLE,
+          "Table '"
+              + table
+              + "' has no restorable time. To restore an earlier table with that name, or an earlier"
+              + " history, choose a RestoreDateTime: "
+              + ranges(windows));
+    }
+    return new ServiceException(
+        invalidTime,
+        "Table '"
+            + table
+            + "' cannot be read as of "
+            + time
+            + ". Restorable times: "
+            + ranges(windows));
+  }
+
+  private static String ranges(List<RecoveryWindow> windows) {
+    return windows.stream()
+        .map(window -> window.earliest() + " to " + window.latest())
+        .collect(Collectors.joining(", "));
+  }
+
+  private TableDefinition find(String account, TableRef ref, Deadline deadline) {
+    try {
+      return tables.find(account, ref, deadline).definition();
+    } catch (ServiceException e) {
+      throw e.type() == ErrorType.RESOURCE_NOT_FOUND ? notFound(ref) : e;
+    }
+  }
+
+  private static ServiceException notFound(TableRef ref) {
+    return new ServiceException(ErrorType.TABLE_NOT_FOUND, "Table not found: " + ref.name());
+  }
+}

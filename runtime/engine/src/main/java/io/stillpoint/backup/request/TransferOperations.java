@@ -1,0 +1,311 @@
+package io.stillpoint.backup.request;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupJob.Kind;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.JobStatus;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.files.AmazonManifests;
+import io.stillpoint.backup.files.Digests;
+import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.Operation;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.error.ClientMessages;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.ExportTable;
+import io.stillpoint.protocol.model.ImportFormat;
+import io.stillpoint.protocol.model.ImportTable;
+import io.stillpoint.protocol.model.ResourceArn;
+import io.stillpoint.protocol.model.ResourceQuery;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements ImportTable, ExportTableToPointInTime and their Describe and List operations.
+ * Thread-safe.
+ */
+final class TransferOperations {
+  /** API Reference, ImportTable: "A client token is valid for 8 hours". */
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(8);
+
+  private static final int MAX_PAGE = 25;
+
+  /** Some SDKs enforce this minimum length of a ListImports token. */
+  private static final int NEXT_TOKEN_LENGTH = 112;
+
+  private final BackupService service;
+  private final TableOperations tables;
+  private final ContinuousBackupOperations continuous;
+  private final Set<String> tokensInFlight = ConcurrentHashMap.newKeySet();
+
+  TransferOperations(
+      BackupService service, TableOperations tables, ContinuousBackupOperations continuous) {
+    this.continuous = continuous;
+    this.service = service;
+    this.tables = tables;
+  }
+
+  Map<String, Operation> operations() {
+    return Map.of(
+        "ExportTableToPointInTime",
+        this::exportTable,
+        "ImportTable",
+        this::importTable,
+        "DescribeExport",
+        describing(Kind.EXPORT, "Export", ErrorType.EXPORT_NOT_FOUND),
+        "DescribeImport",
+        describing(Kind.IMPORT, "Import", ErrorType.IMPORT_NOT_FOUND),
+        "ListExports",
+        listing(Kind.EXPORT, "MaxResults", "ExportSummaries"),
+        "ListImports",
+        listing(Kind.IMPORT, "PageSize", "ImportSummaryList"));
+  }
+
+  private Call exportTable(Caller caller, Json.Obj json) {
+    ExportTable request = ExportTable.from(json);
+    return Call.control(
+        List.of(request.table()),
+        (deadline, memory) -> {
+          BackupJob job =
+              service
+                  .newJob(
+                      Kind.EXPORT, service.findSource(caller.account(), request.table(), deadline))
+                  .with(Parameter.BUCKET, request.bucket())
+                  .with(Parameter.PREFIX, request.prefix());
+          if (request.time() != null) {
+            RecoveryWindow window = continuous.forExport(job.table(), request.time());
+            job =
+                job.with(Parameter.SOURCE, window.source(request.time()))
+                    .with(Parameter.TIME, request.time().toString());
+          }
+          return describe(
+              startOnce(
+                  job, request.token(), json, ErrorType.EXPORT_CONFLICT, service::startWriting));
+        });
+  }
+
+  private Call importTable(Caller caller, Json.Obj json) {
+    ImportTable request = ImportTable.from(json);
+    return Call.control(
+        List.of(request.table().table()),
+        (deadline, memory) -> {
+          BackupJob job =
+              planImport(caller.account(), request.table())
+                  .with(Parameter.BUCKET, request.bucket())
+                  .with(Parameter.PREFIX, request.prefix())
+                  .with(Parameter.FORMAT, request.format().encode());
+          String instance = tables.place(job.table().name(), null, deadline);
+          return describe(
+              startOnce(
+                  job,
+                  request.token(),
+                  json,
+                  ErrorType.IMPORT_CONFLICT,
+                  accepted -> service.startLoading(accepted, instance)));
+        });
+  }
+
+  /** The stream and the deletion protection begin when the table is complete. */
+  BackupJob planImport(String account, CreateTable request) {
+    TableDefinition table = tables.define(account, request, null);
+    return service
+        .newJob(
+            Kind.IMPORT,
+            table.withSettings(table.billingMode(), table.throughput(), table.tableClass(), false))
+        .with(
+            Parameter.SETTINGS,
+            TableDocument.encode(tables.withStreamAndTags(table, request)).utf8());
+  }
+
+  /** Starts a job, or returns the job that an earlier request with the same token started. */
+  private BackupJob startOnce(
+      BackupJob job,
+      @Nullable String token,
+      Json.Obj request,
+      ErrorType conflict,
+      UnaryOperator<BackupJob> start) {
+    if (token == null) {
+      return start.apply(job);
+    }
+    String account = job.table().account();
+    String digest =
+        Digests.sha256(new JsonWriter().members(new TreeMap<>(request.members())).toBytes());
+    if (!tokensInFlight.add(account + token)) {
+      throw new ServiceException(
+          ErrorType.SERVICE_UNAVAILABLE,
+          "A request with this ClientToken is in progress. Send the request again.");
+    }
+    try {
+      BackupJob started =
+          service.jobs().all().stream()
+              .filter(
+                  other ->
+                      other.kind() == job.kind()
+                          && other.table().account().equals(account)
+                          && token.equals(other.get(Parameter.TOKEN)))
+              .filter(other -> other.status().updated().plus(TOKEN_LIFETIME).isAfter(service.now()))
+              .findAny()
+              .orElseGet(
+                  () ->
+                      start.apply(job.with(Parameter.TOKEN, token).with(Parameter.DIGEST, digest)));
+      if (!digest.equals(started.get(Parameter.DIGEST))) {
+        throw new ServiceException(
+            conflict, "The ClientToken was already used with different parameters");
+      }
+      return started;
+    } finally {
+      tokensInFlight.remove(account + token);
+    }
+  }
+
+  /** Finds a job of the caller's account whose ARN matches in every part. */
+  Optional<BackupJob> find(Caller caller, ResourceArn arn, Kind kind) {
+    return service
+        .jobs()
+        .find(arn.id())
+        .filter(
+            job ->
+                job.kind() == kind
+                    && job.table().account().equals(caller.account())
+                    && job.arn().equals(arn.text()));
+  }
+
+  private Operation describing(Kind kind, String noun, ErrorType notFound) {
+    return (caller, json) -> {
+      ResourceArn arn = ResourceArn.from(json, noun);
+      return Call.control(
+          List.of(arn.table()),
+          (deadline, memory) ->
+              describe(
+                  find(caller, arn, kind)
+                      .orElseThrow(
+                          () ->
+                              new ServiceException(notFound, noun + " not found: " + arn.text()))));
+    };
+  }
+
+  private Operation listing(Kind kind, String limitMember, String resultMember) {
+    return (caller, json) -> {
+      ResourceQuery query =
+          ResourceQuery.from(json, "TableArn", limitMember, MAX_PAGE, "NextToken");
+      return Call.control(
+          List.of(),
+          (deadline, memory) -> {
+            List<BackupJob> jobs =
+                service.jobs().all().stream()
+                    .filter(
+                        job ->
+                            job.kind() == kind
+                                && job.get(Parameter.BUCKET) != null
+                                && caller.maySee(job.table().account(), job.table().name())
+                                && query.selects(job.table(), job.id()))
+                    .toList();
+            JsonWriter out = new JsonWriter().object().name(resultMember).array();
+            jobs.stream()
+                .limit(query.limit())
+                .forEach(job -> writeSummary(out.object(), job).endObject());
+            return out.endArray()
+                .member(
+                    "NextToken",
+                    jobs.size() > query.limit()
+                        ? "0".repeat(NEXT_TOKEN_LENGTH) + "/" + jobs.get(query.limit() - 1).id()
+                        : null)
+                .endObject()
+                .toBytes();
+          });
+    };
+  }
+
+  private static JsonWriter writeSummary(JsonWriter out, BackupJob job) {
+    String state =
+        switch (job.status().state()) {
+          case RUNNING, STOPPING -> "IN_PROGRESS";
+          case COMPLETED -> "COMPLETED";
+          case FAILED -> "FAILED";
+          case CANCELED -> job.kind() == Kind.IMPORT ? "CANCELLED" : "FAILED";
+        };
+    out.member("TableArn", job.tableArn())
+        .time("StartTime", job.requested())
+        .time("EndTime", job.status().isFinished() ? job.status().updated() : null);
+    if (job.kind() == Kind.EXPORT) {
+      return out.member("ExportArn", job.arn())
+          .member("ExportStatus", state)
+          .member("ExportType", "FULL_EXPORT");
+    }
+    out.name("S3BucketSource")
+        .object()
+        .member("S3Bucket", job.get(Parameter.BUCKET))
+        .member("S3KeyPrefix", job.get(Parameter.PREFIX))
+        .endObject();
+    return ImportFormat.decode(job.require(Parameter.FORMAT))
+        .write(out)
+        .member("ImportArn", job.arn())
+        .member("ImportStatus", state);
+  }
+
+  private Bytes describe(BackupJob job) {
+    boolean export = job.kind() == Kind.EXPORT;
+    boolean completed = job.status().state() == JobStatus.State.COMPLETED;
+    boolean failed = job.status().isFinished() && !completed;
+    boolean skipped = job.status().problem().startsWith(JobStatus.SKIPPED_ITEMS);
+    long errors = job.status().checkpoint().errors();
+    JobStatus.Activity activity = job.status().activity();
+    JsonWriter out =
+        writeSummary(
+                new JsonWriter()
+                    .object()
+                    .name(export ? "ExportDescription" : "ImportTableDescription")
+                    .object(),
+                job)
+            .member("TableId", job.table().id().toString())
+            .member("ClientToken", job.get(Parameter.TOKEN));
+    if (failed) {
+      out.member(
+              "FailureCode",
+              export ? "ExportFailed" : skipped ? "ItemValidationError" : "ImportFailed")
+          .member("FailureMessage", ClientMessages.withoutCause(job.status().problem()));
+    }
+    if (export) {
+      out.member("S3Bucket", job.get(Parameter.BUCKET))
+          .member("S3Prefix", job.get(Parameter.PREFIX))
+          .member("ExportFormat", "DYNAMODB_JSON")
+          .time(
+              "ExportTime",
+              job.get(Parameter.TIME) == null
+                  ? activity.started()
+                  : Instant.parse(job.get(Parameter.TIME)));
+      if (completed) {
+        out.member("ExportManifest", job.folder() + AmazonManifests.SUMMARY)
+            .member("ItemCount", activity.items())
+            .member("BilledSizeBytes", activity.bytes());
+      }
+    } else {
+      out.members(
+              Map.of(
+                  "TableCreationParameters",
+                  TableSchema.withEncryption(tables.describe(job.table()))))
+          .member("ProcessedItemCount", activity.items() + errors)
+          .member("ProcessedSizeBytes", activity.bytes())
+          .member("ImportedItemCount", failed && !skipped ? 0 : activity.items())
+          .member("ErrorCount", errors);
+    }
+    return out.endObject().endObject().toBytes();
+  }
+}

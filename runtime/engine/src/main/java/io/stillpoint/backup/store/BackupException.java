@@ -1,0 +1,42 @@
+package io.stillpoint.backup.store;
+
+import org.jspecify.annotations.Nullable;
+
+/** Reports a failing store or unusable files. */
+public final class BackupException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+  private final boolean retryable;
+  private final String clientMessage;
+
+  /** Creates a failure that a retry will not fix, and whose message clients may read. */
+  public BackupException(String message) {
+    this(message, null);
+  }
+
+  /** Like {@link #BackupException(String)}, with a cause that may be null. */
+  public BackupException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+    retryable = false;
+    clientMessage = message;
+  }
+
+  /**
+   * Creates a failure of the store itself. Only operators read the message, so it may name hosts
+   * and paths. The cause may be null.
+   */
+  public BackupException(String message, boolean retryable, @Nullable Throwable cause) {
+    super(message, cause);
+    this.retryable = retryable;
+    clientMessage = "The backup store or bucket is unavailable.";
+  }
+
+  /** Returns a message without hosts or paths of the server. */
+  public String clientMessage() {
+    return clientMessage;
+  }
+
+  /** Returns whether the failure may end without an operator, as a network outage does. */
+  public boolean isRetryable() {
+    return retryable;
+  }
+}

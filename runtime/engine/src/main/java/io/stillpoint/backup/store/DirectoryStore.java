@@ -1,0 +1,218 @@
+package io.stillpoint.backup.store;
+
+import io.stillpoint.api.bytes.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Stores objects as owner-only files. The root may be a symbolic link, but no link below it is
+ * followed.
+ */
+public final class DirectoryStore implements BackupStore {
+  private static final Pattern PARTIAL = Pattern.compile("\\.[0-9a-f-]{36}\\.part");
+
+  /**
+   * Writes leave this much free, or 5% of a smaller disk, because a database may share the disk.
+   */
+  private static final long RESERVED_BYTES = 256L << 20;
+
+  private final Path root;
+
+  /** Creates a store. The first put creates the directory. */
+  public DirectoryStore(Path root) {
+    this.root = root.toAbsolutePath();
+  }
+
+  @Override
+  public void put(String key, Bytes content) {
+    Path file = resolve(key);
+    Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".part");
+    try {
+      createFolder(parentOf(file));
+      requireSpace(content.length());
+      try (FileChannel channel =
+          FileChannel.open(
+              temporary,
+              Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+              permissions("rw-------"))) {
+        Channels.newOutputStream(channel).write(content.array());
+        channel.force(true);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+      sync(parentOf(file));
+    } catch (IOException e) {
+      throw failure("write", key, e);
+    }
+  }
+
+  private void requireSpace(long bytes) throws IOException {
+    FileStore disk = Files.getFileStore(root);
+    long total = disk.getTotalSpace();
+    // Some network file systems report no size.
+    if (total > 0 && disk.getUsableSpace() - bytes < Math.min(RESERVED_BYTES, total / 20)) {
+      throw new BackupException(
+          "The disk that holds " + root + " is full. Free some space or choose another store.",
+          false,
+          null);
+    }
+  }
+
+  private static void createFolder(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      createFolder(parentOf(folder));
+      Files.createDirectories(folder, permissions("rwx------"));
+      sync(parentOf(folder));
+    }
+  }
+
+  private static FileAttribute<?> permissions(String mode) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
+  }
+
+  private static void sync(Path folder) throws IOException {
+    try (FileChannel channel = FileChannel.open(folder)) {
+      channel.force(true);
+    }
+  }
+
+  @Override
+  public Optional<InputStream> open(String key) {
+    try {
+      return Optional.of(Files.newInputStream(resolve(key), LinkOption.NOFOLLOW_LINKS));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw failure("read", key, e);
+    }
+  }
+
+  @Override
+  public List<StoredObject> list(String prefix) {
+    List<StoredObject> objects = new ArrayList<>();
+    for (Path path :
+        children(BackupStore.requireInside(prefix).substring(0, prefix.lastIndexOf('/') + 1))) {
+      if (!key(path).startsWith(prefix) || isPartial(path)) {
+        continue;
+      }
+      if (isFolder(path)) {
+        objects.addAll(list(key(path) + "/"));
+      } else if (Files.isRegularFile(path) || Files.isSymbolicLink(path)) {
+        // A link is listed so that reading it fails. Omitting it would shorten an import silently.
+        objects.add(new StoredObject(key(path), path.toFile().length()));
+      }
+    }
+    objects.sort(Comparator.comparing(StoredObject::key));
+    return objects;
+  }
+
+  @Override
+  public List<String> folders(String folder) {
+    return children(folder).stream()
+        .filter(DirectoryStore::isFolder)
+        .map(path -> key(path) + "/")
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public void delete(String key) {
+    Path file = resolve(key);
+    try {
+      if (Files.deleteIfExists(file)) {
+        sync(parentOf(file));
+      }
+    } catch (DirectoryNotEmptyException e) {
+      // A folder is not an object.
+    } catch (IOException e) {
+      throw failure("delete", key, e);
+    }
+  }
+
+  @Override
+  public void deletePartial(String folder) {
+    folders(folder).forEach(this::deletePartial);
+    children(folder).stream()
+        .filter(DirectoryStore::isPartial)
+        .map(this::key)
+        .forEach(this::delete);
+    delete(folder);
+  }
+
+  private List<Path> children(String folder) {
+    try (Stream<Path> paths = Files.list(resolve(folder))) {
+      return paths.toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    } catch (IOException | UncheckedIOException e) {
+      throw failure("list", folder, e);
+    }
+  }
+
+  private static boolean isFolder(Path path) {
+    return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private static boolean isPartial(Path path) {
+    return PARTIAL.matcher(path.getFileName().toString()).matches();
+  }
+
+  private String key(Path path) {
+    return root.relativize(path).toString();
+  }
+
+  private Path resolve(String key) {
+    try {
+      Path file = root.resolve(BackupStore.requireInside(key));
+      for (Path path = file; !path.equals(root); path = parentOf(path)) {
+        if (Files.isSymbolicLink(path)) {
+          throw new BackupException(
+              "The symbolic link '"
+                  + key(path)
+                  + "' could lead outside the store. Replace it with a copy.");
+        }
+      }
+      return file;
+    } catch (InvalidPathException e) {
+      throw failure("use", key, e);
+    }
+  }
+
+  private BackupException failure(String action, String key, Exception cause) {
+    return new BackupException(
+        "Cannot " + action + " '" + key + "' in " + root + ": " + cause, false, cause);
+  }
+
+  @Override
+  public String toString() {
+    return root.toString();
+  }
+
+  private static Path parentOf(Path path) {
+    return Objects.requireNonNull(path.getParent());
+  }
+}

@@ -1,0 +1,97 @@
+package io.stillpoint.backup.verify;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.TableDefinition;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** One part of a verification, which scans a table page by page. Not thread-safe. */
+public abstract class Check implements AutoCloseable {
+  /** What follows a step. */
+  public enum State {
+    MORE,
+    /** The archive has yet to catch up. */
+    WAITING,
+    DONE
+  }
+
+  /** Where the scan continues, or null at the start of a space. */
+  protected @Nullable EntryKey from;
+
+  Verification result;
+  private long entriesRead;
+
+  protected Check(Verification result) {
+    this.result = result;
+  }
+
+  /**
+   * Scans at most {@code limit} entries. Blocks. After a {@code StaleRevisionException}, the caller
+   * can continue with the table's new definition.
+   */
+  public abstract State step(TableData data, int limit, Deadline until);
+
+  /** Returns the position from which another server can continue, or empty for the start. */
+  public String position() {
+    return "";
+  }
+
+  public final Verification result() {
+    return result;
+  }
+
+  /** Returns the number of entries that this object has scanned. */
+  public final long entriesRead() {
+    return entriesRead;
+  }
+
+  /** Reads the next page. An entry that fails the backend's checksum has an empty value. */
+  protected final Page read(TableData data, int space, int limit) {
+    Page page = data.salvagedPage(space, from, limit);
+    entriesRead += page.entries().size();
+    return page;
+  }
+
+  /** Moves the scan past some entries. */
+  protected final void pass(int space, List<Entry> entries) {
+    if (!entries.isEmpty()) {
+      from = entries.get(entries.size() - 1).key().next();
+      result = result.withItems(result.items() + (space == Spaces.ITEMS ? entries.size() : 0));
+    }
+  }
+
+  protected final void report(Supplier<String> finding, boolean repaired) {
+    result = result.with(finding, repaired);
+  }
+
+  /** Formats an item's key as DynamoDB JSON, or in hexadecimal if it is damaged. */
+  protected static String format(TableDefinition table, EntryKey key) {
+    try {
+      return CanonicalJson.encode(ItemEntry.keyAttributes(table.key(), key)).utf8();
+    } catch (RuntimeException damaged) {
+      return key.joined().hex();
+    }
+  }
+
+  /** Returns a CRC-32C, which is 0 for no bytes. */
+  protected static int checksum(Bytes... parts) {
+    CRC32C crc = new CRC32C();
+    for (Bytes part : parts) {
+      crc.update(part.array());
+    }
+    return (int) crc.getValue();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,143 @@
+package io.stillpoint.backup.verify;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.item.write.MaintenanceWrites;
+import io.stillpoint.engine.item.write.WriteContributors;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.table.TableDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the entries of one derived space with their items, while clients write. Blocks. */
+record DerivedSpace(TableData data, int space) {
+  /** An item that changes this often during its comparison is left out. */
+  private static final int MAX_ATTEMPTS = 10;
+
+  /** The key of a derived entry, and that of the item that it should derive from. */
+  record Suspect(EntryKey owner, EntryKey key) {}
+
+  record Mismatch(String problem, boolean repaired) {}
+
+  private TableDefinition table() {
+    return data.copy().definition();
+  }
+
+  String name() {
+    return table().indexes().stream()
+        .filter(index -> index.space() == space)
+        .map(index -> "index " + index.name())
+        .findAny()
+        .orElse("the " + WriteContributors.describe(table(), space).replace(" entries", ""));
+  }
+
+  /** Returns the item that an entry names, or null if its value is damaged. */
+  @Nullable EntryKey ownerOf(Entry entry) {
+    try {
+      EntryKey owner = WriteContributors.owners(table(), space).apply(entry);
+      return owner.partition().isEmpty() ? null : owner;
+    } catch (RuntimeException damaged) {
+      return null;
+    }
+  }
+
+  /** Returns the entries that an intact or absent item implies in this space. */
+  List<Entry> derive(@Nullable Entry item) {
+    List<Entry> entries = new ArrayList<>();
+    if (item != null) {
+      WriteContributors.derive(
+          table(),
+          item,
+          (entry, into) -> {
+            if (into == space) {
+              entries.add(entry);
+            }
+          });
+    }
+    return entries;
+  }
+
+  /**
+   * Decides whether an entry is wrong. Reads alone cannot, because they may each see another side
+   * of a write. A commit that checks the item is ordered with all writes to it. If the entry is the
+   * same before and after that commit, it existed together with that version of the item.
+   */
+  Optional<Mismatch> confirm(Suspect suspect, boolean repair) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      Entry item = data.salvage(Spaces.ITEMS, suspect.owner());
+      if (item != null && !TableCheck.isIntact(table(), item)) {
+        // The item is reported. Its entries may be the only good copy, so they stay.
+        break;
+      }
+      Entry expected =
+          derive(item).stream()
+              .filter(entry -> entry.key().equals(suspect.key()))
+              .findAny()
+              .orElse(null);
+      Entry found = data.salvage(space, suspect.key());
+      if (Objects.equals(value(expected), value(found))) {
+        break;
+      }
+      Change guard =
+          Change.check(table().id(), Spaces.ITEMS, suspect.owner(), Expectation.unchanged(item));
+      if (commit(guard) && Objects.equals(found, data.salvage(space, suspect.key()))) {
+        String problem = found == null ? "Missing" : expected == null ? "Extra" : "Stale";
+        if (!repair) {
+          return Optional.of(new Mismatch(problem, false));
+        } else if (expected == null
+            && !suspect.key().sort().hex().endsWith(KeyCodec.digest(suspect.owner()).hex())) {
+          return Optional.of(new Mismatch(problem, deleteForeign(Objects.requireNonNull(found))));
+        } else if (commit(guard, replacement(suspect, expected))) {
+          // Cassandra ignores the repair if the wrong entry has a timestamp in the future.
+          return Optional.of(
+              new Mismatch(problem, !Objects.equals(found, data.salvage(space, suspect.key()))));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Change replacement(Suspect suspect, @Nullable Entry expected) {
+    Change change =
+        expected == null
+            ? Change.delete(table().id(), space, suspect.key(), Expectation.any())
+            : Change.put(table().id(), space, suspect.key(), Expectation.any(), expected.value());
+    return change.ownedBy(suspect.owner());
+  }
+
+  /** Deletes an entry whose key could be another item's, so that no item's check can guard it. */
+  private boolean deleteForeign(Entry entry) {
+    try {
+      return commit(Change.delete(table().id(), space, entry.key(), Expectation.unchanged(entry)));
+    } catch (UnsupportedException cannotCheckDerivedEntries) {
+      return false;
+    }
+  }
+
+  private boolean commit(Change... changes) {
+    LocatedTable copy = data.copy();
+    TableHandle handle = new TableHandle(table(), copy.stored().revision(), copy.instance());
+    try (Lease<StorageEngine> lease = data.backends().lease(copy.instance())) {
+      return MaintenanceWrites.commit(
+              lease.service(), handle, List.of(changes), TableData.defaultDeadline())
+          .isEmpty();
+    }
+  }
+
+  private static @Nullable Bytes value(@Nullable Entry entry) {
+    return entry == null ? null : entry.value();
+  }
+}

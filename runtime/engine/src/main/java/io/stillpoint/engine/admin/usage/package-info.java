@@ -1,2 +1,0 @@
-/** Counts requests, capacity and throttles by table, account, access key and partition key. */
-package io.stillpoint.engine.admin.usage;

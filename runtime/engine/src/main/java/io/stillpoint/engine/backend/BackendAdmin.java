@@ -1,0 +1,126 @@
+package io.stillpoint.engine.backend;
+
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.BackendDetails;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Backends;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.protocol.error.ServiceException;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements {@link Backends} on top of the {@link BackendDirectory}. */
+@Component(service = Backends.class)
+public final class BackendAdmin implements Backends {
+  private static final Logger LOG = LoggerFactory.getLogger(BackendAdmin.class);
+
+  private final BackendDirectory directory;
+  private final SettingsSource settings;
+  private final LongFunction<String> bundleNames;
+
+  @Activate
+  public BackendAdmin(
+      BundleContext context,
+      @Reference BackendDirectory directory,
+      @Reference SettingsSource settings) {
+    this(directory, settings, id -> name(context.getBundle(id)));
+  }
+
+  BackendAdmin(
+      BackendDirectory directory, SettingsSource settings, LongFunction<String> bundleNames) {
+    this.directory = directory;
+    this.settings = settings;
+    this.bundleNames = bundleNames;
+  }
+
+  private static String name(Bundle bundle) {
+    return bundle == null ? "" : bundle.getSymbolicName() + " " + bundle.getVersion();
+  }
+
+  @Override
+  public List<BackendSummary> list() {
+    return directory.instances().stream().map(this::summary).toList();
+  }
+
+  @Override
+  public BackendDetails describe(String instance) {
+    // If two services share a name, the rejected one sorts last.
+    InstanceState state =
+        directory.instances().stream()
+            .filter(candidate -> candidate.name().equals(instance))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        "No backend instance '"
+                            + instance
+                            + "' is running. Run backend:list to see the instances, or backend:diag "
+                            + instance
+                            + " to diagnose this one."));
+    InstanceProperties properties = state.properties();
+    Limits limits = null;
+    List<Gauge> gauges = List.of();
+    try (Lease<StorageEngine> lease = directory.lease(instance)) {
+      limits = lease.service().limits();
+      gauges = lease.service().diagnostics().gauges();
+    } catch (ServiceException | StorageException e) {
+      LOG.debug("Cannot read the limits of '{}'", instance, e);
+    }
+    List<String> holders = directory.slots().holders(instance);
+    int freeSlots = Math.max(0, properties.slots() - holders.size());
+    return new BackendDetails(
+        summary(state),
+        properties.bundleId(),
+        properties.contract(),
+        properties.updateMode().name().toLowerCase(Locale.ROOT),
+        properties.concurrency(),
+        directory.bulkhead(instance).inFlight(),
+        directory.bulkhead(instance).waiting(),
+        limits == null ? OptionalLong.empty() : OptionalLong.of(limits.maxBatchEntries()),
+        limits == null ? OptionalLong.empty() : OptionalLong.of(limits.maxBatchBytes()),
+        properties.permits(),
+        limits == null ? OptionalLong.empty() : OptionalLong.of(limits.freePermits()),
+        properties.slots(),
+        limits == null ? OptionalLong.empty() : OptionalLong.of(freeSlots),
+        holders,
+        directory.slots().waiters(instance),
+        properties.controlPlaneDelay(),
+        gauges);
+  }
+
+  private static String status(InstanceState state) {
+    if (state.isRefused()) {
+      return "REFUSED";
+    }
+    InstanceStatus declared = state.properties().status();
+    boolean verifying = declared == InstanceStatus.SERVING && !state.admitted();
+    return (verifying ? InstanceStatus.CONNECTING : declared).name();
+  }
+
+  private BackendSummary summary(InstanceState state) {
+    InstanceProperties properties = state.properties();
+    return new BackendSummary(
+        properties.name(),
+        properties.backend(),
+        properties.bundleId() < 0 ? "" : bundleNames.apply(properties.bundleId()),
+        status(state),
+        state.isServing() ? properties.reason() : state.problem(),
+        properties.name().equals(settings.current().home()),
+        properties.durable(),
+        properties.scanOrder().name().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,2 +1,0 @@
-/** Writes and reads the files of backups, exports and imports. See docs/internals/backups.md. */
-package io.stillpoint.engine.backup.files;

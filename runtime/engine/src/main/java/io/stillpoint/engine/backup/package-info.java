@@ -1,2 +1,0 @@
-/** Runs backups, restores, imports and exports as resumable jobs. See docs/internals/backups.md. */
-package io.stillpoint.engine.backup;

@@ -1,2 +1,0 @@
-/** Reads table snapshots and exports them to files (docs/operating/snapshots.md). */
-package io.stillpoint.engine.backup.snapshot;

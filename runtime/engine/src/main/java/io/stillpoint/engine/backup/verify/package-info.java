@@ -1,2 +1,0 @@
-/** Checks a serving table against its derived entries. See docs/internals/verification.md. */
-package io.stillpoint.engine.backup.verify;

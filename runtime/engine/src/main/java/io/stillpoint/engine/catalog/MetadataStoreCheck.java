@@ -1,0 +1,70 @@
+package io.stillpoint.engine.catalog;
+
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Warns while the metadata store is unavailable, and fails readiness if no table can be served
+ * without it. The endpoint's {@code GET /} applies the same test. Never waits for the store,
+ * because a load balancer treats a slow probe as a failed one.
+ */
+@Component(
+    service = {HealthCheck.class, MetricSource.class},
+    property = {"hc.name=metadata store", "hc.tags=ready"})
+public final class MetadataStoreCheck implements HealthCheck, MetricSource {
+  private final NameRegistry registry;
+  private final RegistryCache cache;
+  private final SettingsSource settings;
+
+  @Activate
+  public MetadataStoreCheck(
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference SettingsSource settings) {
+    this.settings = settings;
+    this.registry = registry;
+    cache = tables.registrations();
+  }
+
+  @Override
+  public Result execute() {
+    String home = "the home instance '" + registry.home() + "'";
+    Optional<String> outage = cache.outage();
+    if (outage.isEmpty()) {
+      return registry.isHome(settings.configuredHome())
+          ? new Result(Result.Status.OK, "Responding on " + home)
+          : new Result(
+              Result.Status.WARN,
+              "Responding on %s, but a start depends on '%s'. Set home=%s in etc/stillpoint.cfg."
+                  .formatted(home, settings.configuredHome(), registry.home()));
+    }
+    return cache.isReady()
+        ? new Result(
+            Result.Status.WARN,
+            "Unavailable on "
+                + home
+                + ". Tables on other instances are served, but none can be created, deleted or"
+                + " listed, and jobs wait. "
+                + outage.get())
+        : new Result(Result.Status.CRITICAL, outage.get());
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return List.of(
+        new Metric(
+            "metadata_store_up",
+            "1 if the metadata store responds",
+            Map.of(),
+            cache.outage().isEmpty() ? 1 : 0));
+  }
+}

@@ -1,0 +1,360 @@
+package io.stillpoint.engine.dynamodb.table;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.OrphanSummary;
+import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableFinder;
+import io.stillpoint.engine.table.recovery.Inventory;
+import io.stillpoint.engine.table.recovery.TableCopies;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableTags;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.protocol.model.TableRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Lists and describes tables for operators, and finds and reclaims orphans. */
+@Component(service = Tables.class)
+public final class TableAdmin implements Tables {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Total time that one listing waits for table sizes. */
+  private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The same for many tables, most of which keep their last measured sizes if time is short. */
+  private static final Duration MANY_SIZES_TIMEOUT = Duration.ofMillis(400);
+
+  /** From this size, a listing reads whole catalogs. */
+  private static final int MANY_TABLES = 100;
+
+  private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(30);
+
+  private final NameRegistry registry;
+  private final TableOperations operations;
+  private final TableFinder finder;
+  private final ControlPlane control;
+  private final BackendDirectory backends;
+  private final Inventory inventory;
+  private final TableLocator locator;
+
+  @Activate
+  public TableAdmin(
+      @Reference NameRegistry registry,
+      @Reference TableDirectory tables,
+      @Reference TableOperations operations,
+      @Reference ControlPlane control,
+      @Reference BackendDirectory backends) {
+    this.registry = registry;
+    this.operations = operations;
+    this.control = control;
+    this.backends = backends;
+    this.inventory = new Inventory(backends, registry);
+    this.locator = tables.locator();
+    this.finder = new TableFinder(registry, tables, control.lifecycle());
+  }
+
+  @Override
+  public List<TableSummary> list() {
+    List<TableRegistration> creating = beingCreated();
+    List<TableRegistration> rows = registrations(Deadline.after(TIMEOUT));
+    Deadline deadline =
+        Deadline.after(rows.size() < MANY_TABLES ? SIZES_TIMEOUT : MANY_SIZES_TIMEOUT);
+    return Stream.concat(
+            summarize(rows, table -> control.sizes().of(table, deadline)).stream(),
+            creating.stream()
+                .filter(row -> rows.stream().noneMatch(other -> other.table().equals(row.table())))
+                .map(row -> withoutDetails(row, "CREATING", "")))
+        .toList();
+  }
+
+  /** Returns the registrations that the creations in progress will add. */
+  private List<TableRegistration> beingCreated() {
+    try {
+      return control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
+          .filter(intent -> intent.kind() == TableIntent.Kind.CREATE)
+          .map(TableIntent::registration)
+          .toList();
+    } catch (StorageException | ServiceException e) {
+      throw unreadableNames(e);
+    }
+  }
+
+  private static AdminException unreadableNames(RuntimeException cause) {
+    return new AdminException(
+        "Cannot read the table names from the metadata store: " + cause.getMessage());
+  }
+
+  @Override
+  public List<TableSummary> listWithoutSizes() {
+    return summarize(registrations(Deadline.after(TIMEOUT)), table -> Optional.empty());
+  }
+
+  private List<TableSummary> summarize(
+      List<TableRegistration> rows, Function<TableInfo, Optional<TableSizes.Sizes>> measure) {
+    CatalogPrefetch prefetch =
+        new CatalogPrefetch(backends, rows.size() < MANY_TABLES ? List.of() : rows);
+    Map<String, String> timedOut = new HashMap<>();
+    return rows.stream().map(row -> summary(row, prefetch, measure, timedOut)).toList();
+  }
+
+  @Override
+  public List<String> names() {
+    return registrations(Deadline.after(TIMEOUT)).stream()
+        .map(TableRegistration::name)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private List<TableRegistration> registrations(Deadline deadline) {
+    try {
+      return registry.listAll(deadline);
+    } catch (StorageException | ServiceException e) {
+      throw unreadableNames(e);
+    }
+  }
+
+  /**
+   * Summarizes one table, reporting any failure in the summary.
+   *
+   * @param timedOut the errors of instances that timed out in this listing, which are not queried
+   *     again
+   */
+  private TableSummary summary(
+      TableRegistration row,
+      CatalogPrefetch prefetch,
+      Function<TableInfo, Optional<TableSizes.Sizes>> measure,
+      Map<String, String> timedOut) {
+    String problem = timedOut.get(row.instance());
+    if (problem != null) {
+      return unavailable(row, problem);
+    }
+    // Each table gets its own deadline, so that a slow instance does not affect the others.
+    Deadline deadline = Deadline.after(TIMEOUT);
+    try {
+      Optional<TableInfo> found = prefetch.find(row).or(() -> find(row, deadline, timedOut));
+      if (found.isEmpty()) {
+        return withoutDetails(row, "DELETING", "");
+      }
+      Optional<TableSizes.Sizes> sizes = measure.apply(found.get());
+      return new TableSummary(
+          row.account(),
+          row.name(),
+          row.instance(),
+          found.get().status().name(),
+          OptionalLong.of(found.get().definition().indexes().size()),
+          sizes.isPresent() ? OptionalLong.of(sizes.get().items().entries()) : OptionalLong.empty(),
+          sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
+          "");
+    } catch (NeedsRecoveryException e) {
+      return withoutDetails(row, "NEEDS_RECOVERY", Throwables.message(e));
+    } catch (StorageException | ServiceException e) {
+      return unavailable(row, Throwables.message(e));
+    } catch (RuntimeException e) {
+      // One corrupt table must not fail the whole listing.
+      return unavailable(row, "Cannot read the table definition: " + e);
+    }
+  }
+
+  private Optional<TableInfo> find(
+      TableRegistration row, Deadline deadline, Map<String, String> timedOut) {
+    try {
+      return finder.find(row, deadline);
+    } catch (StorageException | ServiceException e) {
+      if (deadline.hasPassed()) {
+        timedOut.put(row.instance(), e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  private static TableSummary unavailable(TableRegistration row, String problem) {
+    return withoutDetails(row, "UNAVAILABLE", problem);
+  }
+
+  private static TableSummary withoutDetails(TableRegistration row, String status, String problem) {
+    return new TableSummary(
+        row.account(),
+        row.name(),
+        row.instance(),
+        status,
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        problem);
+  }
+
+  @Override
+  public String describeJson(String account, String name) {
+    try {
+      return operations
+          .describeTable(account, new TableRequest(TableRef.of(name)), Deadline.after(TIMEOUT))
+          .utf8();
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException(Throwables.message(e));
+    }
+  }
+
+  @Override
+  public Settings settings(String account, String name) {
+    TableInfo table =
+        AdminErrors.translate(
+            "table:list",
+            () ->
+                finder
+                    .findWithPending(account, TableRef.of(name), Deadline.after(TIMEOUT))
+                    .orElseThrow(() -> AdminException.tableNotFound(account, name)));
+    TableDefinition definition = table.definition();
+    ChangeLogSettings log = ChangeLogSettings.of(definition);
+    return new Settings(
+        table.instance(),
+        definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute).orElse(""),
+        log.hasRecovery() ? log.recoveryDays() : 0,
+        definition.setting(TableTags.SETTING).map(TableTags::values).orElse(Map.of()));
+  }
+
+  @Override
+  public String instanceOf(String account, String name) {
+    try {
+      return registry
+          .find(account, name, Deadline.after(TIMEOUT))
+          .orElseThrow(() -> AdminException.tableNotFound(account, name))
+          .instance();
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException(Throwables.message(e));
+    }
+  }
+
+  @Override
+  public List<OrphanSummary> orphans() {
+    List<OrphanSummary> rows = new ArrayList<>();
+    for (InstanceState instance : backends.instances()) {
+      if (instance.rejected()) {
+        continue;
+      }
+      try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
+        lease.service().diagnostics().orphans(Deadline.after(TIMEOUT)).stream()
+            .map(
+                orphan ->
+                    new OrphanSummary(
+                        instance.name(), orphan.name(), OptionalLong.of(orphan.bytes()), ""))
+            .forEach(rows::add);
+
+      } catch (ServiceException | StorageException e) {
+        rows.add(
+            new OrphanSummary(instance.name(), "", OptionalLong.empty(), Throwables.message(e)));
+      }
+    }
+    try {
+      for (TableCopies table : inventory.find(TableCopies::disagrees)) {
+        table.orphans().forEach(copy -> rows.add(summarizeOrphan(table, copy)));
+      }
+    } catch (ServiceException | StorageException e) {
+      rows.add(new OrphanSummary(registry.home(), "", OptionalLong.empty(), Throwables.message(e)));
+    }
+    return rows.stream().distinct().sorted(Comparator.comparing(OrphanSummary::instance)).toList();
+  }
+
+  private static OrphanSummary summarizeOrphan(TableCopies table, LocatedTable copy) {
+    String detail =
+        table
+            .serving()
+            .map(serving -> "Stale copy; '" + serving.instance() + "' serves the table.")
+            .orElse("Not in the name registry; backend:recover can adopt it.");
+    return isProtected(table, copy)
+        ? new OrphanSummary(
+            copy.instance(),
+            "",
+            OptionalLong.empty(),
+            label(copy) + " has deletion protection. " + detail)
+        : new OrphanSummary(copy.instance(), label(copy), OptionalLong.empty(), detail);
+  }
+
+  /**
+   * Returns the name under which an orphaned copy is listed. Backends' orphan names have no slash.
+   */
+  static String label(LocatedTable copy) {
+    return copy.stored().name() + "/" + copy.stored().id();
+  }
+
+  /**
+   * Returns whether deletion protection applies. It does not apply to stale or incomplete copies.
+   */
+  static boolean isProtected(TableCopies table, LocatedTable copy) {
+    return table.registration() == null
+        && copy.isComplete()
+        && copy.definition().deletionProtection();
+  }
+
+  private List<String> reclaimCopies(String instance, List<String> labels, Deadline deadline) {
+    List<String> deleted = new ArrayList<>();
+    for (TableCopies table : inventory.find(TableCopies::disagrees)) {
+      for (LocatedTable copy : table.orphans()) {
+        if (copy.instance().equals(instance)
+            && labels.contains(label(copy))
+            && !isProtected(table, copy)) {
+          locator.delete(copy, deadline);
+          deleted.add(label(copy));
+        }
+      }
+    }
+    return deleted;
+  }
+
+  @Override
+  public List<String> reclaim(String instance, List<String> data) {
+    Deadline deadline = Deadline.after(RECLAIM_TIMEOUT);
+    Map<Boolean, List<String>> byIsTable =
+        data.stream().collect(Collectors.partitioningBy(name -> name.contains("/")));
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      List<String> removed = new ArrayList<>();
+      if (!byIsTable.getOrDefault(true, List.of()).isEmpty()) {
+        removed.addAll(reclaimCopies(instance, byIsTable.getOrDefault(true, List.of()), deadline));
+      }
+      if (!byIsTable.getOrDefault(false, List.of()).isEmpty()) {
+        removed.addAll(
+            lease
+                .service()
+                .diagnostics()
+                .reclaim(byIsTable.getOrDefault(false, List.of()), deadline));
+      }
+      return removed;
+    } catch (ServiceException | StorageException e) {
+      throw new AdminException(Throwables.message(e));
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** Copies a live table from another DynamoDB endpoint; see docs/internals/migration.md. */
-package io.stillpoint.engine.migration;

@@ -1,0 +1,256 @@
+package io.stillpoint.engine.server;
+
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.catalog.HomeMover;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.catalog.ServerRegistry.Reach;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.hook.StepListener;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements {@link Servers}, and reports this server to the others if the store is shared. */
+@Component(
+    service = {Servers.class, ServerAdmin.class},
+    immediate = true)
+public final class ServerAdmin implements Servers {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerAdmin.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+  /** Short, so that a server appears soon after its metadata store has become available. */
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** How long after the engine's start a backend may still be registering its instances. */
+  private static final Duration STARTUP = Duration.ofSeconds(15);
+
+  private final BundleContext context;
+  private final NameRegistry registry;
+  private final KeyRing keys;
+  private final HomeMover mover;
+  private final ServerRegistry servers;
+  private final Scheduler scheduler;
+  private final Consumer<String> listener;
+  private final Countdown startup;
+
+  /** Null until the first health check. */
+  private volatile @Nullable Countdown nextCheck;
+
+  private volatile Health lastHealth = new Health("FAILED", List.of("The server is starting."));
+
+  /** The instances in the last report, or null before the first. Changed while synchronized. */
+  private volatile @Nullable Map<String, Reach> reported;
+
+  /** A starting server fails its checks, so it reports at up to this many ticks until it passes. */
+  private int quickReports = 60;
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  volatile @Nullable HealthSource healthSource;
+
+  @Activate
+  public ServerAdmin(
+      BundleContext context,
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference KeyRing keys) {
+    this.context = context;
+    this.registry = registry;
+    this.keys = keys;
+    mover = new HomeMover(backends, registry, StepListener.none());
+    servers = registry.servers();
+    startup = backends.clock().after(STARTUP);
+    // Two threads, because a health check can take seconds, and a change of an instance is urgent.
+    scheduler = new Scheduler(backends.clock(), "server-report", 2);
+    listener = instance -> scheduler.schedule(this::reportChangedInstances, Duration.ZERO);
+    backends.services().addListener(listener);
+    scheduler.repeat(this::reportChangedInstances, Duration.ZERO, TICK);
+    scheduler.repeat(this::reportHealth, TICK, TICK);
+  }
+
+  @Override
+  public Summary self() {
+    return describeSelf(checkHealth());
+  }
+
+  @Override
+  public List<Summary> others() {
+    return AdminErrors.translate(
+        "server:list",
+        () ->
+            servers.others(Deadline.after(TIMEOUT)).stream()
+                .map(ServerReports::toSummary)
+                .toList());
+  }
+
+  @Override
+  public void moveHome(String instance) {
+    try {
+      mover.moveTo(instance);
+    } catch (StorageException | ServiceException e) {
+      boolean refused = e instanceof ServiceException service && service.type().status() < 500;
+      throw new AdminException(
+          "Cannot move the metadata store. "
+              + Throwables.message(e)
+              + (refused
+                  ? ""
+                  : " backend:list shows the instances, and health:check which one has the store. It is safe to repeat the command."));
+    }
+  }
+
+  private void reportHealth() {
+    Countdown due = nextCheck;
+    if (due != null && !due.hasPassed()) {
+      return;
+    }
+    ifShared(
+        () -> {
+          // Purges expired rows, and fails before the checks run if the store is unavailable.
+          servers.others(Deadline.after(TIMEOUT));
+          lastHealth = checkHealth();
+          boolean starting = lastHealth.status().equals("FAILED") || healthSource == null;
+          quickReports = starting ? Math.max(0, quickReports - 1) : 0;
+          nextCheck = registry.clock().after(quickReports > 0 ? Duration.ZERO : REPORT_INTERVAL);
+          report();
+        });
+  }
+
+  private void reportChangedInstances() {
+    ifShared(
+        () -> {
+          if (!reach().equals(reported)) {
+            report();
+          }
+        });
+  }
+
+  private void ifShared(Runnable report) {
+    try {
+      if (registry.isShared()) {
+        report.run();
+      }
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot report this server to the others: {}", e.getMessage());
+    }
+  }
+
+  private synchronized void report() {
+    Map<String, Reach> instances = reach();
+    servers.put(
+        ServerReports.toReport(describeSelf(lastHealth), instances), Deadline.after(TIMEOUT));
+    reported = instances;
+  }
+
+  private Map<String, Reach> reach() {
+    BackendDirectory backends = registry.backends();
+    Map<String, Reach> instances = new TreeMap<>();
+    backends.instances().forEach(state -> instances.putIfAbsent(state.name(), reachOf(state)));
+    if (!startup.hasPassed()) {
+      instances.put(ServerRegistry.ANY_OTHER, Reach.CONNECTING);
+    }
+    // Requests wait for an instance whose bundle or settings are being replaced.
+    Objects.requireNonNullElse(reported, Map.<String, Reach>of())
+        .forEach(
+            (name, before) -> {
+              if (backends.suspensions().find(name) != null) {
+                instances.put(name, before);
+              }
+            });
+    return instances;
+  }
+
+  private static Reach reachOf(InstanceState instance) {
+    if (instance.isServing()) {
+      return Reach.SERVING;
+    }
+    return instance.isRefused() || instance.properties().status() == InstanceStatus.FAILED
+        ? Reach.NONE
+        : Reach.CONNECTING;
+  }
+
+  private Health checkHealth() {
+    HealthSource source = healthSource;
+    return source == null
+        ? new Health(
+            address().isEmpty() ? "FAILED" : "WARNING",
+            List.of("The console bundle is not running."))
+        : source.health();
+  }
+
+  private Summary describeSelf(Health health) {
+    Map<String, String> bundles = new TreeMap<>();
+    for (Bundle bundle : context.getBundles()) {
+      bundles.put(String.valueOf(bundle.getSymbolicName()), bundle.getVersion().toString());
+    }
+    return new Summary(
+        servers.id(),
+        host(),
+        address(),
+        context.getBundle().getVersion().toString(),
+        bundles,
+        health.status(),
+        health.findings(),
+        keys.rotation().fingerprints(),
+        registry.clock().instant(),
+        true);
+  }
+
+  private static String host() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException e) {
+      // The message begins with the name that did not resolve.
+      return Throwables.message(e).split(":", 2)[0];
+    }
+  }
+
+  private String address() {
+    // By name, because the engine cannot depend on the http bundle.
+    ServiceReference<?> endpoint = context.getServiceReference("io.stillpoint.http.Endpoint");
+    return endpoint == null
+        ? ""
+        : Objects.toString(endpoint.getProperty("stillpoint.http.address"), "");
+  }
+
+  @Deactivate
+  void close() {
+    registry.backends().services().removeListener(listener);
+    scheduler.close();
+    try {
+      if (reported != null) {
+        servers.leave(Deadline.after(TICK));
+      }
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("This server stays listed until its report expires: {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.stillpoint.engine.snapshot;
+
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.Wait;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/**
+ * Writes the items of a snapshot to a file as JSON lines. The data goes to a temporary file, which
+ * is synced and renamed on success and deleted on failure.
+ */
+public final class ItemExport {
+  private static final byte[] LINE_PREFIX = "{\"Item\":".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] LINE_SUFFIX = "}\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Keeps a throttled export responsive to cancellation. */
+  private static final long MAX_SLEEP_MILLIS = 100;
+
+  private final OpenSnapshot snapshot;
+
+  private final Path file;
+
+  private final long itemsPerSecond;
+  private final LongPredicate progress;
+  private long bytes;
+  private long lastReportNanos;
+
+  /**
+   * Prepares an export.
+   *
+   * @param file the target, which must not exist; null to discard the output
+   * @param itemsPerSecond the rate limit, or 0 for none
+   * @param progress receives the bytes written about once a second; returns false to cancel
+   */
+  public ItemExport(OpenSnapshot snapshot, Path file, long itemsPerSecond, LongPredicate progress) {
+    this.snapshot = snapshot;
+    this.file = file;
+    this.itemsPerSecond = itemsPerSecond;
+    this.progress = progress;
+  }
+
+  /**
+   * Runs the export and returns the number of bytes written.
+   *
+   * @throws CancellationException if the progress callback returns false or the thread is
+   *     interrupted
+   * @throws io.stillpoint.api.error.StorageException if the snapshot ends early
+   */
+  public long run() throws IOException {
+    if (file == null) {
+      write(OutputStream.nullOutputStream());
+      return bytes;
+    }
+    Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".part");
+    try {
+      // The file holds table data, so only the server's user may read it.
+      try (FileChannel channel =
+          FileChannel.open(
+              temporary,
+              Set.copyOf(EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        OutputStream out =
+            new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+        write(out);
+        out.flush();
+        channel.force(true);
+      }
+      // Not ATOMIC_MOVE, which would overwrite a file created in the meantime.
+      Files.move(temporary, file);
+      try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
+        folder.force(true);
+      }
+      return bytes;
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private void write(OutputStream out) throws IOException {
+    lastReportNanos = System.nanoTime();
+    for (Entry entry = snapshot.next(); entry != null; entry = snapshot.next()) {
+      // Throws if the entry is not an item or has a newer format.
+      EntryHeader.read(entry.value());
+      ByteBuffer json = ItemEntry.json(entry.value());
+      out.write(LINE_PREFIX);
+      out.write(json.array(), json.arrayOffset() + json.position(), json.remaining());
+      out.write(LINE_SUFFIX);
+      bytes += LINE_PREFIX.length + json.remaining() + LINE_SUFFIX.length;
+      throttle();
+      reportProgress();
+    }
+  }
+
+  private void reportProgress() {
+    if (System.nanoTime() - lastReportNanos > PROGRESS_NANOS) {
+      lastReportNanos = System.nanoTime();
+      if (!progress.test(bytes)) {
+        throw new CancellationException();
+      }
+    }
+  }
+
+  /** Sleeps until the average rate has fallen to the limit. */
+  private void throttle() {
+    if (itemsPerSecond == 0) {
+      return;
+    }
+    long dueMillis = snapshot.items() * 1000 / itemsPerSecond;
+    long aheadMillis = dueMillis - snapshot.age().toMillis();
+    while (aheadMillis > 0) {
+      if (!Wait.pause(Duration.ofMillis(Math.min(aheadMillis, MAX_SLEEP_MILLIS)))) {
+        throw new CancellationException();
+      }
+      reportProgress();
+      aheadMillis = dueMillis - snapshot.age().toMillis();
+    }
+  }
+}

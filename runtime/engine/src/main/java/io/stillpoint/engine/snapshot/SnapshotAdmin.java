@@ -1,0 +1,236 @@
+package io.stillpoint.engine.snapshot;
+
+import static java.util.Objects.requireNonNull;
+
+import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.backend.OnlineCopy;
+import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.SnapshotCapacity;
+import io.stillpoint.engine.admin.SnapshotSummary;
+import io.stillpoint.engine.admin.Snapshots;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.MissingServiceException;
+import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/** Implements {@link Snapshots}: runs exports and online copies, and shows the open snapshots. */
+@Component(service = Snapshots.class, immediate = true)
+public final class SnapshotAdmin implements Snapshots {
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
+
+  private final BackendDirectory backends;
+  private final SnapshotDirectory directory;
+  private final SnapshotSource source;
+  private volatile PartialFiles partialFiles = new PartialFiles(null);
+
+  /** Each export holds the read lock, which lets shutdown wait for all of them. */
+  private final ReadWriteLock exporting = new ReentrantReadWriteLock();
+
+  @Activate
+  public SnapshotAdmin(
+      @Reference BackendDirectory backends,
+      @Reference SnapshotSource source,
+      @Reference SnapshotDirectory directory) {
+    this.backends = backends;
+    this.source = source;
+    this.directory = directory;
+  }
+
+  @Activate
+  void deletePartialFiles(BundleContext context) {
+    String data = context.getProperty("stillpoint.data");
+    partialFiles = new PartialFiles(data == null ? null : Path.of(data, "data", "partial-files"));
+    partialFiles.cleanUp();
+  }
+
+  /**
+   * Expires all snapshots at shutdown (OPS-8), and waits briefly for exports to delete their
+   * partial files.
+   */
+  @Deactivate
+  public void close() {
+    source.close();
+    try {
+      if (exporting.writeLock().tryLock(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        exporting.writeLock().unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private OpenSnapshot open(ExportRequest request) {
+    String purpose =
+        request.file() == null ? "export (output discarded)" : "export to " + request.file();
+    if (!request.logical()) {
+      return source.open(request.account(), request.table(), purpose, request.anyOrder());
+    }
+    return source.openLogical(request.account(), request.table(), purpose);
+  }
+
+  @Override
+  public List<SnapshotSummary> list() {
+    return source.list().stream().map(SnapshotAdmin::summary).toList();
+  }
+
+  @Override
+  public List<SnapshotCapacity> capacities() {
+    List<SnapshotCapacity> capacities = new ArrayList<>();
+    for (String instance : directory.instances()) {
+      try (Lease<StorageEngine> lease = backends.lease(instance)) {
+        Limits limits = lease.service().limits();
+        capacities.add(
+            new SnapshotCapacity(
+                instance,
+                limits.permits(),
+                limits.freePermits(),
+                lease.service().diagnostics().gauges()));
+      } catch (ServiceException e) {
+        // An unavailable instance has no capacity.
+        capacities.add(new SnapshotCapacity(instance, 0, 0, List.of()));
+      }
+    }
+    return capacities;
+  }
+
+  @Override
+  public void close(long id) {
+    if (!source.expire(id, "it was closed by snapshot:close")) {
+      throw new AdminException(
+          "No snapshot " + id + " is open. Run snapshot:list to see the open snapshots.");
+    }
+  }
+
+  @Override
+  public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) {
+    return partialFiles.whileWriting(request.file(), () -> runExport(request, progress));
+  }
+
+  private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> progress) {
+    String table = request.table();
+    Path file = request.file();
+    if (file != null) {
+      requireNewFile(file);
+    }
+    exporting.readLock().lock();
+    try (OpenSnapshot snapshot = open(request)) {
+      LongPredicate onProgress = bytes -> progress.test(summary(snapshot, bytes));
+      return summary(
+          snapshot, new ItemExport(snapshot, file, request.itemsPerSecond(), onProgress).run());
+    } catch (TableNotFoundException e) {
+      throw AdminException.tableNotFound(request.account(), table);
+    } catch (CancellationException e) {
+      throw new AdminException("The export was canceled and its partial file was deleted.");
+    } catch (MissingServiceException | UnsupportedException e) {
+      throw new AdminException(
+          e.getMessage() + " Add --logical to export a copy that is not of one instant.");
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException("Table " + table + " was not exported: " + e.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw new AdminException("Table " + table + " contains a malformed item: " + e.getMessage());
+    } catch (FileAlreadyExistsException e) {
+      throw alreadyExists(file);
+    } catch (IOException e) {
+      throw new AdminException(file + " cannot be written: " + e);
+    } finally {
+      exporting.readLock().unlock();
+    }
+  }
+
+  @Override
+  public long copy(String instance, Path file, LongConsumer progress) {
+    return partialFiles.whileWriting(file, () -> runCopy(instance, file, progress));
+  }
+
+  private long runCopy(String instance, Path file, LongConsumer progress) {
+    requireNewFile(file);
+    try (Slots.Slot slot = backends.slots().forCopy("online copy to " + file)) {
+      OnlineCopy copy = directory.copies(instance);
+      if (!slot.tryAcquire(instance)) {
+        throw new LimitExceededException(
+            "No slot is free. The holders are: "
+                + String.join(", ", backends.slots().holders(instance))
+                + ". Try again when one has finished.");
+      }
+      return copy.copyTo(file, progress);
+    } catch (MissingServiceException e) {
+      throw new AdminException(Throwables.message(e));
+    } catch (StorageException | ServiceException e) {
+      throw new AdminException("'" + instance + "' was not copied: " + e.getMessage());
+    } catch (FileAlreadyExistsException e) {
+      throw alreadyExists(file);
+    } catch (IOException e) {
+      throw new AdminException(file + " cannot be written: " + e);
+    }
+  }
+
+  private static void requireNewFile(Path file) {
+    if (!file.isAbsolute()) {
+      throw new AdminException(
+          "Give an absolute path: the server writes the file and has its own working directory.");
+    }
+    if (Files.exists(file)) {
+      throw alreadyExists(file);
+    }
+    if (!Files.isDirectory(requireNonNull(file.getParent()))) {
+      throw new AdminException("There is no folder " + file.getParent() + "; create it first.");
+    }
+  }
+
+  private static AdminException alreadyExists(Path file) {
+    return new AdminException(file + " exists; choose another name, or remove it.");
+  }
+
+  private static SnapshotSummary summary(SnapshotSource.Listed listed) {
+    OpenSnapshot snapshot = listed.snapshot();
+    long items = snapshot.items();
+    double rate = items / Math.max(1e-3, snapshot.age().toNanos() / 1e9);
+    return new SnapshotSummary(
+        listed.id(),
+        listed.account(),
+        listed.table(),
+        listed.instance(),
+        snapshot.openedAt(),
+        items,
+        rate,
+        listed.purpose());
+  }
+
+  private static ExportSummary summary(OpenSnapshot snapshot, long bytes) {
+    return new ExportSummary(
+        snapshot.items(),
+        bytes,
+        snapshot.age(),
+        snapshot.keyOrdered(),
+        snapshot.marker(),
+        snapshot.openedAt());
+  }
+}

@@ -1,0 +1,200 @@
+package io.stillpoint.engine.snapshot;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TableNotFoundException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.MissingServiceException;
+import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.format.table.TableSnapshots;
+import io.stillpoint.format.table.TableSwap;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Opens the snapshots of backups and exports, and lists them until they are closed. When a snapshot
+ * service is unregistered, its snapshots are expired in the background, so that readers learn the
+ * reason before the instance is aborted. Thread-safe.
+ */
+@Component(service = SnapshotSource.class)
+public final class SnapshotSource {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final SnapshotDirectory directory;
+  private final TableLocator locator;
+  private final Map<Long, Listed> open = new ConcurrentSkipListMap<>();
+  private final AtomicLong ids = new AtomicLong();
+
+  /** An open snapshot with the details that {@code snapshot:list} shows. */
+  public record Listed(
+      long id,
+      String account,
+      String table,
+      String instance,
+      String purpose,
+      OpenSnapshot snapshot) {}
+
+  @Activate
+  public SnapshotSource(
+      @Reference BackendDirectory backends,
+      @Reference NameRegistry registry,
+      @Reference SnapshotDirectory directory) {
+    this.backends = backends;
+    this.registry = registry;
+    this.directory = directory;
+    locator = new TableLocator(backends, registry);
+    directory.onRemoved(this::expireSnapshotsOf);
+  }
+
+  private void expireSnapshotsOf(SnapshotEngine removed) {
+    List<OpenSnapshot> affected =
+        open.values().stream()
+            .map(Listed::snapshot)
+            .filter(snapshot -> snapshot.wasOpenedBy(removed))
+            .toList();
+    if (!affected.isEmpty()) {
+      Threads.start(
+          "stillpoint-snapshots",
+          () -> affected.forEach(snapshot -> snapshot.expire("its backend instance was stopped")));
+    }
+  }
+
+  /** Expires all snapshots at shutdown (OPS-8). */
+  @Deactivate
+  public void close() {
+    directory.onRemoved(removed -> {});
+    list().forEach(listed -> listed.snapshot().expire("the engine stopped"));
+  }
+
+  /** Returns the open snapshots, oldest first. */
+  public List<Listed> list() {
+    return List.copyOf(open.values());
+  }
+
+  /** Ends a snapshot, whose reader learns the reason. Returns false if it is not open. */
+  public boolean expire(long id, String reason) {
+    Listed listed = open.get(id);
+    if (listed != null) {
+      listed.snapshot().expire(reason);
+    }
+    return listed != null;
+  }
+
+  /**
+   * Opens a snapshot on the instance that serves a table. The caller closes it.
+   *
+   * @param purpose the purpose shown by {@code snapshot:list}
+   * @param anyOrder whether to read in the fastest order instead of key order
+   * @throws TableNotFoundException if the table does not exist
+   * @throws StorageException if the instance cannot open the snapshot
+   * @throws ServiceException if the instance or the metadata store is unavailable
+   */
+  public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
+    TableRegistration row = registration(account, table);
+    while (true) {
+      LocatedTable copy = servingCopy(row);
+      String instance = copy.instance();
+      SnapshotEngine engine = directory.snapshots(instance);
+      SampledItems sample = new SampledItems(backends, instance, copy.stored());
+      TableSnapshot opened =
+          engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
+      if (isServing(TableSnapshots.definition(opened.table()).swap())) {
+        return track(engine, opened, instance, purpose, anyOrder).checking(sample);
+      }
+      // A swap cut over after the table was located; locate it again.
+      opened.close();
+    }
+  }
+
+  /**
+   * Opens a snapshot of a table, or a logical copy if its backend has no snapshots. The caller
+   * closes the result.
+   *
+   * @throws io.stillpoint.api.error.LimitExceededException if no permit is free
+   */
+  public OpenSnapshot openForBackup(String account, String table, String purpose) {
+    try {
+      return open(account, table, purpose, false);
+    } catch (UnsupportedException e) {
+      return openLogical(account, table, purpose);
+    } catch (MissingServiceException e) {
+      // Services register one by one. An instance with permits is about to offer snapshots.
+      try (Lease<StorageEngine> lease =
+          backends.lease(servingCopy(registration(account, table)).instance())) {
+        if (lease.service().limits().permits() > 0) {
+          throw new TransientException(Throwables.message(e), e);
+        }
+      }
+      return openLogical(account, table, purpose);
+    }
+  }
+
+  /** Opens a copy that is read page by page, and so is not of one instant. */
+  public OpenSnapshot openLogical(String account, String name, String purpose) {
+    LocatedTable table = servingCopy(registration(account, name));
+    return track(
+        null, new LogicalCopy(backends, table), table.instance(), "logical " + purpose, true);
+  }
+
+  private OpenSnapshot track(
+      @Nullable SnapshotEngine engine,
+      TableSnapshot opened,
+      String instance,
+      String purpose,
+      boolean anyOrder) {
+    long id = ids.incrementAndGet();
+    OpenSnapshot snapshot =
+        new OpenSnapshot(
+            engine, opened, anyOrder, backends.clock().instant(), () -> open.remove(id));
+    open.put(
+        id,
+        new Listed(
+            id, opened.table().account(), opened.table().name(), instance, purpose, snapshot));
+    return snapshot;
+  }
+
+  private TableRegistration registration(String account, String table) {
+    return registry
+        .find(account, table, Deadline.after(TIMEOUT))
+        .orElseThrow(() -> notFound(table));
+  }
+
+  /**
+   * Returns the copy that serves a table. The registry alone is not enough: it lags behind a
+   * cutover.
+   */
+  private LocatedTable servingCopy(TableRegistration row) {
+    return locator.locate(row, Deadline.after(TIMEOUT)).orElseThrow(() -> notFound(row.name()));
+  }
+
+  private static boolean isServing(@Nullable TableSwap swap) {
+    return swap == null || swap.serves();
+  }
+
+  private static TableNotFoundException notFound(String table) {
+    return new TableNotFoundException("Table '" + table + "' does not exist.");
+  }
+}

@@ -1,0 +1,107 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.Poller;
+import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Reports the activity of the {@link ControlPlane} and the backends' deferred drops to operators.
+ */
+@Component(service = Poller.class)
+public final class PollerAdmin implements Poller {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final ControlPlane control;
+  private final DeferredDropReport drops;
+
+  @Activate
+  public PollerAdmin(@Reference ControlPlane control, @Reference BackendDirectory backends) {
+    this.control = control;
+    drops = new DeferredDropReport(backends);
+  }
+
+  @Override
+  public PollerStatus status() {
+    List<PollerStatus.Operation> operations = List.of();
+    String problem = "";
+    try {
+      operations =
+          Stream.concat(
+                  control.lifecycle().activeIntents(Deadline.after(TIMEOUT)).stream()
+                      .map(this::operation),
+                  control.transitions().failing().stream().map(PollerAdmin::operation))
+              .toList();
+    } catch (StorageException | ServiceException e) {
+      problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
+    }
+    ReconcilerStats.Summary stats = control.stats();
+    List<PollerStatus.Backfill> builds =
+        control.backfills().running().stream()
+            .map(
+                job ->
+                    new PollerStatus.Backfill(
+                        job.instance(),
+                        job.table(),
+                        job.index(),
+                        job.items(),
+                        job.state(),
+                        job.problem()))
+            .toList();
+    List<PollerStatus.Drop> deferred = drops.collect(Deadline.after(TIMEOUT));
+    boolean idle =
+        !stats.working() && operations.isEmpty() && builds.isEmpty() && deferred.isEmpty();
+    return new PollerStatus(
+        idle ? "IDLE" : "WORKING",
+        stats.passes(),
+        stats.lastStart(),
+        stats.lastDuration(),
+        control.nextPass(),
+        stats.wakes(),
+        operations,
+        builds,
+        deferred,
+        problem);
+  }
+
+  private PollerStatus.Operation operation(TableIntent intent) {
+    return new PollerStatus.Operation(
+        intent.operation(),
+        intent.definition().account(),
+        intent.definition().name(),
+        intent.instance(),
+        // A creation intent has no due time; the table definition holds it.
+        intent.due().equals(Instant.EPOCH) ? Optional.empty() : Optional.of(intent.due()),
+        control.lifecycle().problem(intent));
+  }
+
+  private static PollerStatus.Operation operation(TransitionScheduler.Transition transition) {
+    TableDefinition table = transition.table();
+    return new PollerStatus.Operation(
+        table.status() == TableStatus.CREATING ? "CreateTable" : "UpdateTable",
+        table.account(),
+        table.name(),
+        transition.instance(),
+        Optional.ofNullable(table.dueAt()),
+        transition.problem());
+  }
+
+  @Override
+  public void wake() {
+    drops.retry();
+    control.wake("operator");
+  }
+}

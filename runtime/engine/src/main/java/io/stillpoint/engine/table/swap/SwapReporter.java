@@ -1,0 +1,132 @@
+package io.stillpoint.engine.table.swap;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.catalog.NeedsRecoveryException;
+import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.catalog.SwapRecord;
+import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Summarizes swap records for the operator. Serves one command, and is not thread-safe. */
+final class SwapReporter {
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final SwapContext context;
+  private final JobMonitor monitor;
+
+  /** Limits the total time that the command spends counting changed keys. */
+  private final Deadline countDeadline = Deadline.after(COUNT_TIMEOUT);
+
+  /** The instances that have failed to locate a table, and are not waited for again. */
+  private final Set<String> unavailable = new HashSet<>();
+
+  SwapReporter(SwapContext context, JobMonitor monitor) {
+    this.context = context;
+    this.monitor = monitor;
+  }
+
+  List<SwapSummary> summarize(List<SwapRecord> records) {
+    return records.stream()
+        .flatMap(record -> record.members().stream().map(member -> summarize(record, member)))
+        .toList();
+  }
+
+  SwapSummary summarize(SwapRecord record, Member member) {
+    SwapProgress progress = SwapProgress.of(member);
+    boolean working = !record.state().isSettled();
+    Optional<TableRegistration> registration = context.registration(record, member);
+    String serving = registration.map(TableRegistration::instance).orElse(member.source());
+    Optional<String> loss =
+        record.state() == State.CUT_OVER ? registration.flatMap(this::findLoss) : Optional.empty();
+    boolean moving = record.state() == State.MOVING || record.state() == State.ABORTING;
+    return new SwapSummary(
+        record.id(),
+        record.account(),
+        member.name(),
+        serving,
+        moving ? member.target() : member.peerOf(serving),
+        record.state().name(),
+        working ? member.phase().name() : "",
+        working && member.phase() != SwapPhase.PENDING
+            ? new Progress(progress.done, progress.total, Duration.ofMillis(progress.millis))
+            : Progress.NONE,
+        record.cutovers(),
+        progress.items,
+        progress.bytes,
+        progress.replicated,
+        record.state() == State.CUT_OVER ? changedKeys(serving, member) : OptionalLong.empty(),
+        progress.pauses,
+        progress.pauseMillis,
+        record.startedAt(),
+        record.changedAt(),
+        loss.isPresent(),
+        loss.orElseGet(
+            () -> (problem(record) + " " + (working ? overrun(member, progress) : "")).strip()));
+  }
+
+  /** Returns why a table needs recovery, or empty if it does not or its instance cannot tell. */
+  private Optional<String> findLoss(TableRegistration table) {
+    try {
+      if (!unavailable.contains(table.instance())) {
+        context.locator().locate(table, Deadline.after(LOCATE_TIMEOUT));
+      }
+    } catch (NeedsRecoveryException e) {
+      return Optional.of(Throwables.message(e));
+    } catch (StorageException | ServiceException e) {
+      unavailable.add(table.instance());
+    }
+    return Optional.empty();
+  }
+
+  private static String overrun(Member member, SwapProgress progress) {
+    return member.phase() == SwapPhase.COPYING
+            && progress.total > 0
+            && progress.done > 2 * progress.total
+        ? "The copy has passed twice the table's estimated size. It cannot end while clients"
+            + " append items faster than it copies them."
+        : "";
+  }
+
+  private String problem(SwapRecord record) {
+    String known = (record.problem() + " " + record.waitReason()).strip();
+    if (record.state().isSettled()) {
+      return known;
+    }
+    return monitor.check(SwapJobs.QUEUE).stream()
+        .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
+        .findAny()
+        .map(report -> report.describe(known))
+        .orElse(known);
+  }
+
+  private OptionalLong changedKeys(String instance, Member member) {
+    try {
+      return context
+          .locator()
+          .describe(instance, member.table(), countDeadline)
+          .filter(copy -> copy.definition().capturesDirtyKeys())
+          .flatMap(copy -> context.data(copy).measure(Spaces.DIRTY, countDeadline))
+          .stream()
+          .mapToLong(SpaceSize::entries)
+          .findAny();
+    } catch (StorageException | ServiceException e) {
+      return OptionalLong.empty();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.stillpoint.migration;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.engine.job.transfer.Cursor;
+import io.stillpoint.engine.job.transfer.EntryLoader;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.support.concurrent.BatchSizer;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the keys that the stream names again from the source. Keys that have to wait are stored as
+ * dirty keys, so that the stream never has to. Not thread-safe.
+ */
+final class ChangedKeys {
+  private final TableData copy;
+  private final ItemTransfer transfer;
+  private final Checkpoint checkpoint;
+
+  /** Where the pass over the stored keys continues, or null between passes. */
+  private @Nullable EntryKey from;
+
+  private Instant passCovers = Instant.EPOCH;
+  private boolean storedDuringPass;
+
+  ChangedKeys(TableData copy, ItemTransfer transfer, Checkpoint checkpoint) {
+    this.copy = copy;
+    this.transfer = transfer;
+    this.checkpoint = checkpoint;
+  }
+
+  /** Applies distinct keys, and stores those that time or the source's failure leaves over. */
+  void add(List<EntryKey> keys, Deadline until) {
+    int done = 0;
+    try {
+      // The first copy could overwrite a newer version, if it loads from an export.
+      while (checkpoint.firstCopy() == null && done < keys.size() && !until.hasPassed()) {
+        int end = Math.min(keys.size(), done + transfer.readLimit());
+        apply(keys.subList(done, end));
+        done = end;
+      }
+    } finally {
+      store(keys.subList(done, keys.size()));
+    }
+  }
+
+  private void apply(List<EntryKey> keys) {
+    transfer.read(keys, items -> transfer.write(items, true));
+  }
+
+  private void store(List<EntryKey> keys) {
+    BatchSizer batches = copy.batchSizer("store keys", TableData.MAX_PAGE_ENTRIES);
+    EntryLoader loader = new EntryLoader(copy, Spaces.DIRTY, false);
+    WriteId writeId = WriteId.fresh();
+    for (int done = 0; done < keys.size(); ) {
+      List<EntryKey> batch = keys.subList(done, Math.min(keys.size(), done + batches.size()));
+      batch.forEach(key -> loader.set(key, new Entry(key, writeId, Bytes.EMPTY)));
+      batches.run(batch.size(), loader::flush);
+      done += batch.size();
+      checkpoint.recordDirtyKeys(true);
+      storedDuringPass = true;
+    }
+  }
+
+  /**
+   * Applies stored keys until none is left, or time or the rate runs out.
+   *
+   * @param readTo the time up to which the stream's keys have been added
+   */
+  void drain(Instant readTo, Deadline until) {
+    while (checkpoint.backlog().dirty() && !until.hasPassed()) {
+      int limit = transfer.allowed(transfer.readLimit());
+      if (limit == 0) {
+        return;
+      } else if (from == null) {
+        passCovers = readTo;
+        storedDuringPass = false;
+      }
+      Page page = copy.sizedPage(Spaces.DIRTY, from, limit);
+      transfer.spend(page.entries().size());
+      apply(page.entries().stream().map(Entry::key).toList());
+      copy.deleteUnchanged(Spaces.DIRTY, page.entries());
+      from = Cursor.START.after(page).from();
+      if (from == null) {
+        checkpoint.advanceTo(passCovers);
+        checkpoint.recordDirtyKeys(storedDuringPass);
+      }
+    }
+    if (!checkpoint.backlog().dirty()) {
+      checkpoint.advanceTo(readTo);
+    }
+  }
+}

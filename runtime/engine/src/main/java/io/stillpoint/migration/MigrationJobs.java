@@ -1,0 +1,151 @@
+package io.stillpoint.migration;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.migration.client.DynamoDbTransport;
+import io.stillpoint.protocol.error.ServiceException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one job in the {@code migration} queue for each table that is being migrated. */
+final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
+  static final String QUEUE = "migration";
+
+  /** Outlasts a step in which a call to the source times out. */
+  static final Duration LEASE = Duration.ofSeconds(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(MigrationJobs.class);
+  private static final int STEP_THREADS = 16;
+  private static final int POLL_THREADS = 32;
+  private static final long HEAP_BYTES_PER_PAGE = 32L << 20;
+  private static final int MAX_JOBS = 10_000;
+
+  final MigrationContext context;
+  private final Scheduler steps;
+  private final Scheduler polls;
+  private final Scheduler pages;
+  private final JobRunner<JobHandler> runner;
+  private final Consumer<String> instanceListener;
+
+  /** The table that a job works on. */
+  record Target(String account, String name, TableId id) {
+    static Target of(Job job) {
+      String[] parts = job.payload().utf8().split("/", 3);
+      return new Target(parts[0], parts[1], TableId.of(parts[2]));
+    }
+
+    Optional<LocatedTable> locate(MigrationContext context) {
+      return context.locate(account, name).filter(table -> table.stored().id().equals(id));
+    }
+  }
+
+  /** Starts claiming jobs. Does not block. */
+  MigrationJobs(
+      BackendDirectory backends,
+      TableDirectory tables,
+      ControlPlane control,
+      TableOperations operations,
+      DynamoDbTransport transport,
+      RecordSigner signer,
+      Duration lease) {
+    long affordablePages = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PAGE;
+    steps = Scheduler.elastic(backends.clock(), "migration", STEP_THREADS);
+    polls = Scheduler.elastic(backends.clock(), "migration-poll", POLL_THREADS);
+    pages =
+        Scheduler.elastic(
+            backends.clock(),
+            "migration-page",
+            (int) Math.max(2, Math.min(POLL_THREADS, affordablePages)));
+    context =
+        new MigrationContext(
+            backends, tables, control, operations, transport, signer, polls, pages);
+    runner = new JobRunner<>(tables.registry(), this, steps, lease);
+    signer.register(QUEUE, this::sources);
+    instanceListener = instance -> runner.wake();
+    backends.services().addListener(instanceListener);
+    control.transitions().onMigrating(table -> steps.schedule(() -> submit(table), Duration.ZERO));
+    runner.wake();
+  }
+
+  private void submit(TableDefinition table) {
+    try {
+      // An orphan would get a new job in each of the poller's passes.
+      if (new Target(table.account(), table.name(), table.id()).locate(context).isPresent()) {
+        runner.submit(
+            "migration/" + table.id(),
+            Bytes.utf8(table.account() + "/" + table.name() + "/" + table.id()));
+      }
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("The poller's next pass will submit the migration of '{}'", table.name(), e);
+    }
+  }
+
+  /** Returns the tables of the unfinished jobs. Blocks. */
+  List<Target> targets() {
+    try (Lease<CoordinationStore> store = context.tables().registry().lease()) {
+      return store
+          .service()
+          .jobs()
+          .unfinished(QUEUE, MAX_JOBS, TableData.defaultDeadline())
+          .stream()
+          .map(Target::of)
+          .toList();
+    }
+  }
+
+  private List<SensitiveRecord> sources() {
+    List<SensitiveRecord> sources = new ArrayList<>();
+    for (Target target : targets()) {
+      try {
+        target
+            .locate(context)
+            .map(LocatedTable::definition)
+            .filter(TableDefinition::isMigrating)
+            .ifPresent(copy -> sources.add(SourceRecord.of(copy)));
+      } catch (StorageException | ServiceException e) {
+        LOG.debug("The migration of '{}' is listed as unavailable instead", target.name(), e);
+      }
+    }
+    return sources;
+  }
+
+  @Override
+  public String queue() {
+    return QUEUE;
+  }
+
+  @Override
+  public JobHandler resume(Job job) {
+    return new MigrationJobHandler(context, Target.of(job));
+  }
+
+  @Override
+  public void close() {
+    context.backends().services().removeListener(instanceListener);
+    context.control().transitions().onMigrating(table -> {});
+    runner.close();
+    Scheduler.closeAll(List.of(polls, pages));
+  }
+}

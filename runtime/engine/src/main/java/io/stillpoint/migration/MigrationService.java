@@ -1,0 +1,377 @@
+package io.stillpoint.migration;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.OptionalBundle;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.transfer.Flush;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.migration.MigrationJobs.Target;
+import io.stillpoint.migration.MigrationPlanner.Planned;
+import io.stillpoint.migration.MigrationState.FinishRequest;
+import io.stillpoint.migration.MigrationState.Stopped;
+import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.migration.client.DynamoDbTransport;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/** Implements {@link Migrations}. A command changes the checkpoint, which the job then reloads. */
+@Component(service = Migrations.class, immediate = true)
+public final class MigrationService implements Migrations, AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final long MIN_SAMPLE_ITEMS = 1_000;
+
+  private final MigrationJobs jobs;
+  private final MigrationContext context;
+  private final TableLifecycle lifecycle;
+  private final JobMonitor monitor;
+
+  @Activate
+  public MigrationService(
+      BundleContext bundle,
+      @Reference BackendDirectory backends,
+      @Reference TableDirectory tables,
+      @Reference ControlPlane control,
+      @Reference TableOperations operations,
+      @Reference RecordSigner signer,
+      @Reference JobMonitor monitor) {
+    this(
+        new MigrationJobs(
+            backends, tables, control, operations, onFirstUse(bundle), signer, MigrationJobs.LEASE),
+        monitor);
+  }
+
+  MigrationService(MigrationJobs jobs, JobMonitor monitor) {
+    this.jobs = jobs;
+    this.monitor = monitor;
+    context = jobs.context;
+    lifecycle = context.control().lifecycle();
+    monitor.watch(MigrationJobs.QUEUE);
+  }
+
+  private static DynamoDbTransport onFirstUse(BundleContext bundle) {
+    var client = new OptionalBundle<>(bundle, OptionalBundle.AWS, DynamoDbTransport.class);
+    return (address, target, body, max) -> client.service().send(address, target, body, max);
+  }
+
+  private static <T> T run(Supplier<T> command) {
+    return AdminErrors.translate("migration:status", command);
+  }
+
+  @Override
+  public List<Plan> plan(Request request) {
+    return run(new MigrationPlanner(context, request)::plan).stream().map(Planned::plan).toList();
+  }
+
+  @Override
+  public List<Plan> start(Request request) {
+    List<Planned> tables = run(new MigrationPlanner(context, request)::plan);
+    List<Plan> plans = tables.stream().map(Planned::plan).toList();
+    if (tables.stream().anyMatch(table -> table.copy() == null)) {
+      return plans;
+    }
+    List<SensitiveRecord> sources =
+        tables.stream().map(table -> SourceRecord.of(requireNonNull(table.copy()))).toList();
+    run(
+        () -> {
+          context.signer().sign(sources);
+          return sources;
+        });
+    List<String> created = new ArrayList<>();
+    for (Planned table : tables) {
+      TableDefinition copy = requireNonNull(table.copy());
+      try {
+        lifecycle.create(copy, table.plan().instance(), TableData.defaultDeadline());
+        created.add(table.plan().table());
+      } catch (StorageException | ServiceException e) {
+        created.forEach(name -> abort(request.account(), name));
+        throw new AdminException("Cannot create '" + table.plan().table() + "': " + e.getMessage());
+      }
+    }
+    await(() -> created.stream().allMatch(name -> isListed(request.account(), name)));
+    return plans;
+  }
+
+  private boolean isListed(String account, String table) {
+    return context.locate(account, table).filter(LocatedTable::serves).isPresent()
+        && jobs.targets().stream().anyMatch(job -> job.name().equals(table));
+  }
+
+  /** Gives a command some time to show its effect. */
+  private static void await(BooleanSupplier effect) {
+    run(() -> Wait.until(Deadline.after(TIMEOUT), POLL_INTERVAL, effect));
+  }
+
+  @Override
+  public List<Summary> list() {
+    List<Target> targets = run(jobs::targets);
+    List<JobMonitor.Report> reports =
+        targets.isEmpty() ? List.of() : run(() -> monitor.check(MigrationJobs.QUEUE));
+    return targets.stream().flatMap(target -> summarize(target, reports).stream()).toList();
+  }
+
+  @Override
+  public Summary find(String account, String table) {
+    return retry(
+        () ->
+            summarize(locate(account, table), monitor.check(MigrationJobs.QUEUE))
+                .orElseThrow(() -> new AdminException("Table '" + table + "' has no migration.")));
+  }
+
+  private Optional<Summary> summarize(Target target, List<JobMonitor.Report> reports) {
+    try {
+      return target.locate(context).flatMap(table -> summarize(table, reports));
+    } catch (StorageException | ServiceException e) {
+      return Optional.of(
+          new Summary(
+              target.account(),
+              target.name(),
+              "",
+              "",
+              "UNAVAILABLE",
+              Progress.NONE,
+              Duration.ZERO,
+              Optional.empty(),
+              0,
+              Duration.ZERO,
+              Throwables.message(e),
+              false,
+              List.of()));
+    }
+  }
+
+  private Optional<Summary> summarize(LocatedTable copy, List<JobMonitor.Report> reports) {
+    TableDefinition table = copy.definition();
+    Entry stored = copy.serves() ? Checkpoint.read(new TableData(context.backends(), copy)) : null;
+    if (stored == null && !table.isMigrating()) {
+      return Optional.empty();
+    }
+    Checkpoint checkpoint = Checkpoint.of(table, stored);
+    Checkpoint.Messages messages = checkpoint.messages();
+    Optional<JobMonitor.Report> report =
+        reports.stream().filter(each -> Target.of(each.job()).id().equals(table.id())).findAny();
+    String problem =
+        report.map(each -> each.describe(messages.problem())).orElse(messages.problem());
+    String state = table.isMigrating() ? checkpoint.state().label() : "FINISHED";
+    Optional<String> unsigned =
+        table.isMigrating()
+            ? context.signer().findProblem(SourceRecord.of(table))
+            : Optional.empty();
+    Duration lag = since(requireNonNullElse(checkpoint.backlog().synced(), table.created()));
+    return Optional.of(
+        new Summary(
+            table.account(),
+            table.name(),
+            copy.instance(),
+            messages.source(),
+            unsigned.isPresent() ? "UNSIGNED" : state,
+            progress(checkpoint, table.isMigrating()),
+            table.isMigrating() ? lag : Duration.ZERO,
+            Optional.ofNullable(checkpoint.compared()),
+            checkpoint.differences(),
+            comparisonTime(table, checkpoint),
+            table.isMigrating() ? unsigned.orElse(problem) : "",
+            table.isMigrating() && report.filter(JobMonitor.Report::isStalled).isPresent(),
+            messages.notes()));
+  }
+
+  private Progress progress(Checkpoint checkpoint, boolean migrating) {
+    ScanProgress scan = checkpoint.scan();
+    Checkpoint.Listing source = checkpoint.listing();
+    if (!migrating || scan == null || source == null) {
+      return new Progress(checkpoint.scanned(), 0, Duration.ZERO);
+    }
+    long total = source.items() < scan.items() ? 0 : source.items();
+    return new Progress(scan.items(), total, since(scan.started()));
+  }
+
+  /** Scales the last pass to the source's current size, and allows for the rate limit. */
+  private static Duration comparisonTime(TableDefinition table, Checkpoint checkpoint) {
+    Checkpoint.Pass last = checkpoint.lastPass();
+    Checkpoint.Listing source = checkpoint.listing();
+    TableMigration migration = table.setting(TableMigration.SETTING).orElse(null);
+    if (last.duration() == null || source == null || migration == null) {
+      return Duration.ZERO;
+    }
+    double items = (double) Math.max(last.items(), source.items());
+    // The time of a small pass is mostly overhead, which does not grow with the table.
+    double growth = Math.max(1, items / Math.max(MIN_SAMPLE_ITEMS, last.items()));
+    double seconds = growth * last.duration().toMillis() / 1e3;
+    double limited = migration.rate() == 0 ? 0 : items / migration.rate();
+    return Duration.ofSeconds(Math.max(1, (long) Math.ceil(Math.max(seconds, limited))));
+  }
+
+  private Duration since(Instant time) {
+    return Duration.ofMillis(Math.max(0, Duration.between(time, context.now()).toMillis()));
+  }
+
+  @Override
+  public void compare(String account, String table) {
+    change(
+        account,
+        table,
+        checkpoint -> {
+          requireRunning(table, checkpoint);
+          checkpoint.requestComparison(context.now());
+        });
+  }
+
+  @Override
+  public void resynchronize(String account, String table) {
+    change(account, table, checkpoint -> checkpoint.resynchronize(context.now()));
+  }
+
+  @Override
+  public void finish(String account, String table, long quietSeconds, boolean trustStream) {
+    if (find(account, table).state().equals("FINISHED")) {
+      return;
+    }
+    change(
+        account,
+        table,
+        checkpoint -> {
+          requireRunning(table, checkpoint);
+          if (trustStream && checkpoint.compared() == null) {
+            throw new AdminException(
+                "'" + table + "' has not been compared with its source; use migration:compare.");
+          } else if (!checkpoint.canFinish()) {
+            throw new AdminException(
+                "'" + table + "' is not following its source yet; see migration:status --wait.");
+          }
+          checkpoint.requestFinish(
+              FinishRequest.of(Math.max(1, quietSeconds), context.now()), trustStream);
+        });
+  }
+
+  private static void requireRunning(String table, Checkpoint checkpoint) {
+    if (checkpoint.state() instanceof Stopped) {
+      throw new AdminException(
+          "The migration of '%s' has stopped; see migration:resync. %s"
+              .formatted(table, checkpoint.messages().problem()));
+    }
+  }
+
+  @Override
+  public void forceFinish(String account, String table) {
+    Flush flush =
+        retry(() -> new TableData(context.backends(), locateCopy(account, table)).flush());
+    change(
+        account,
+        table,
+        checkpoint -> {
+          if (checkpoint.firstCopy() != null) {
+            throw new AdminException("The first copy of '" + table + "' is not complete.");
+          }
+          List<String> notes = new ArrayList<>();
+          notes.add(
+              "Finished by force. Later changes at the source may be missing, and the stream, point-in-time recovery and deletion protection are off. Check the indexes with table:verify --repair.");
+          flush.note().ifPresent(notes::add);
+          checkpoint.recordFinish(notes, context.now());
+        });
+    retry(
+        () -> {
+          LocatedTable copy = locateCopy(account, table);
+          return context.alter(copy, copy.definition().with(TableMigration.SETTING, null));
+        });
+  }
+
+  @Override
+  public void abort(String account, String table) {
+    retry(
+        () -> {
+          LocatedTable copy = locateCopy(account, table);
+          TableDefinition read = copy.definition();
+          lifecycle.delete(
+              new TableInfo(read, read.status(), copy.stored().revision(), copy.instance()),
+              context.now());
+          return copy;
+        });
+    NameRegistry names = context.tables().registry();
+    await(() -> names.find(account, table, TableData.defaultDeadline()).isEmpty());
+  }
+
+  private void change(String account, String table, Consumer<Checkpoint> command) {
+    retry(
+        () -> {
+          TableData copy = new TableData(context.backends(), locateCopy(account, table));
+          Entry stored = Checkpoint.read(copy);
+          Checkpoint checkpoint = Checkpoint.of(copy.copy().definition(), stored);
+          command.accept(checkpoint);
+          if (!checkpoint.replace(copy, stored)) {
+            throw new StaleRevisionException("The job has saved its progress", 0);
+          }
+          return checkpoint;
+        });
+  }
+
+  /** Repeats a command that the job has overtaken. */
+  private static <T> T retry(Supplier<T> command) {
+    return run(
+        () -> {
+          for (Deadline deadline = Deadline.after(TIMEOUT); ; ) {
+            try {
+              return command.get();
+            } catch (StaleRevisionException e) {
+              if (deadline.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
+                throw e;
+              }
+            }
+          }
+        });
+  }
+
+  private LocatedTable locate(String account, String table) {
+    return context
+        .locate(account, table)
+        .orElseThrow(() -> AdminException.tableNotFound(account, table));
+  }
+
+  private LocatedTable locateCopy(String account, String table) {
+    LocatedTable copy = locate(account, table);
+    if (!copy.definition().isMigrating()) {
+      throw new AdminException("Table '" + table + "' is not being migrated.");
+    }
+    return copy;
+  }
+
+  @Deactivate
+  @Override
+  public void close() {
+    jobs.close();
+  }
+}

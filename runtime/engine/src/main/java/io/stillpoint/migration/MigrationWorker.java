@@ -1,0 +1,277 @@
+package io.stillpoint.migration;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.BatchLoader;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.migration.MigrationState.CatchingUp;
+import io.stillpoint.migration.MigrationState.Compared;
+import io.stillpoint.migration.MigrationState.Copying;
+import io.stillpoint.migration.MigrationState.Draining;
+import io.stillpoint.migration.MigrationState.FinalComparison;
+import io.stillpoint.migration.MigrationState.FinishRequest;
+import io.stillpoint.migration.MigrationState.Finishing;
+import io.stillpoint.migration.MigrationState.Stopped;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Advances a migration from one {@link Checkpoint}, which the caller saves after each step. */
+final class MigrationWorker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MigrationWorker.class);
+  private static final Duration SLICE = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration FINISH_POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** How long after the request to finish the application's last changes may still arrive. */
+  private static final Duration LAST_CHANGES = Duration.ofSeconds(10);
+
+  /** A source that refuses every cursor would otherwise be scanned forever. */
+  private static final int MAX_FUTILE_RESTARTS = 3;
+
+  private static final String STILL_WRITTEN =
+      "The source is still being written to. Stop or fence its writers.";
+
+  final Checkpoint checkpoint;
+
+  /** The definition that ends the migration, once the last step has found the source quiet. */
+  @Nullable TableDefinition writable;
+
+  private final MigrationContext context;
+  private final TableData copy;
+  private final TableDefinition table;
+  private final SourceTable source;
+  private final Slots.Slot slot;
+  private final StreamFollower stream;
+  private final ItemTransfer transfer;
+  private final ChangedKeys changes;
+  private final Instant started;
+
+  /** Whether an earlier worker or scan may have loaded items beyond the checkpoint. */
+  private boolean resumed;
+
+  private @Nullable SourceCursor export;
+  private @Nullable SourceComparison comparison;
+
+  MigrationWorker(MigrationContext context, TableData copy, Checkpoint checkpoint) {
+    this.context = context;
+    this.copy = copy;
+    this.checkpoint = checkpoint;
+    table = copy.copy().definition();
+    source =
+        new SourceTable(context.transport(), table.setting(TableMigration.SETTING).orElseThrow());
+    slot = context.backends().slots().forJob(() -> "migration of " + table.name());
+    stream = new StreamFollower(context, source, checkpoint);
+    transfer = new ItemTransfer(context, source, copy);
+    changes = new ChangedKeys(copy, transfer, checkpoint);
+    started = context.now();
+    resumed = checkpoint.listing() != null;
+  }
+
+  /**
+   * Works for a few seconds at most, and returns the delay before the next step.
+   *
+   * @throws SourceException after which the checkpoint is still valid. After any other failure, the
+   *     caller must discard it and fence this worker's loads
+   */
+  Duration step() {
+    try {
+      return advance();
+    } catch (SourceException e) {
+      ScanProgress scan = checkpoint.scan();
+      if (scan != null && e.is(SourceException.CURSOR_REFUSED)) {
+        restart(scan, e);
+      }
+      throw e;
+    }
+  }
+
+  /** Scans all segments again, because the source's order may have changed. */
+  private void restart(ScanProgress scan, SourceException refusal) {
+    LOG.info("The migration of '{}' restarts its scan. {}", table.name(), refusal.getMessage());
+    resumed = true;
+    comparison = null;
+    if (scan.restart(context.now()) > MAX_FUTILE_RESTARTS) {
+      throw SourceException.fatal(
+          "The source refuses the keys that its own Scan returns. " + refusal.getMessage());
+    }
+  }
+
+  private Duration advance() {
+    if (checkpoint.state() instanceof Finishing finishing
+        && context.now().isAfter(finishing.request().expires())) {
+      refuseToFinish(
+          "The source could not be read to its end in time. Its stream must work, so its database must not be read-only. "
+              + checkpoint.messages().problem());
+    }
+    if (checkpoint.state() instanceof Stopped) {
+      close();
+      return SLICE;
+    }
+    // The stream's position must be saved before the first item is read.
+    boolean anchored = stream.isAnchored();
+    poll();
+    if (!anchored) {
+      return Duration.ZERO;
+    }
+    Deadline until = Deadline.after(SLICE);
+    if (checkpoint.state() instanceof Copying copying) {
+      copy(copying, until);
+      return delayAfter(until);
+    }
+    changes.drain(stream.readTo(), until);
+    ComparisonProgress progress = checkpoint.comparison();
+    if (progress != null) {
+      // A comparison takes short turns, so that the lag stays low.
+      until = Deadline.after(SLICE.dividedBy(2));
+      compare(progress, until);
+    } else if (isDrained()) {
+      if (checkpoint.state() instanceof CatchingUp) {
+        checkpoint.completeCatchUp();
+      } else if (checkpoint.state() instanceof Finishing finishing) {
+        finish(finishing);
+        return FINISH_POLL_INTERVAL;
+      }
+    }
+    return delayAfter(until);
+  }
+
+  private void poll() {
+    long changedPages = stream.changedPages();
+    try {
+      stream.poll(
+          table.key(), Deadline.after(SLICE), keys -> changes.add(keys, Deadline.after(SLICE)));
+    } finally {
+      // Also after a failure, because the shards that were read have moved on.
+      MigrationState state = checkpoint.state();
+      if (stream.changedPages() != changedPages
+          && (state instanceof FinalComparison || state instanceof Compared)) {
+        refuseToFinish(STILL_WRITTEN);
+      }
+    }
+    checkpoint.reportProblem(stream.problem());
+  }
+
+  private boolean isDrained() {
+    return !checkpoint.backlog().dirty() && !stream.isBehind();
+  }
+
+  private Duration delayAfter(Deadline turn) {
+    return turn.hasPassed() || stream.isBehind() ? Duration.ZERO : POLL_INTERVAL;
+  }
+
+  private boolean acquireSlot() {
+    boolean acquired = slot.tryAcquire(copy.copy().instance());
+    if (!acquired) {
+      checkpoint.reportProblem(Slots.waitReason(copy.copy().instance()));
+    }
+    return acquired;
+  }
+
+  private void copy(Copying copying, Deadline until) {
+    if (!acquireSlot()) {
+      return;
+    }
+    boolean complete =
+        source.migration().export().isEmpty()
+            ? transfer.scan(copying.scan(), until, items -> transfer.write(items, resumed))
+            : loadExport(copying.export(), until);
+    if (complete) {
+      checkpoint.completeCopy(context.now());
+      context.control().sizes().invalidate(table.id());
+      close();
+    }
+  }
+
+  private boolean loadExport(SourceCursor.Checkpoint from, Deadline until) {
+    try {
+      if (export == null) {
+        export = new SourceCursor(new ExportFolder(source.migration().export()).open(table), from);
+      }
+      if (export.seek(until)) {
+        new BatchLoader(copy, resumed, context.pages(), from).load(export, until, () -> {});
+        checkpoint.advanceExport(export.checkpoint());
+      }
+      return export.isExhausted();
+    } catch (BackupException e) {
+      throw e.isRetryable() ? e : SourceException.fatal(Throwables.message(e));
+    }
+  }
+
+  private void compare(ComparisonProgress progress, Deadline until) {
+    if (!acquireSlot()) {
+      return;
+    }
+    progress.scan().startUnlessBegun(context.now());
+    boolean complete = comparison(progress).step(until);
+    checkpoint.renewFinishRequest(context.now());
+    if (complete) {
+      checkpoint.completeComparison(context.now());
+      close();
+    }
+  }
+
+  private SourceComparison comparison(ComparisonProgress progress) {
+    if (comparison == null) {
+      comparison = new SourceComparison(copy, transfer, progress, context.backends().clock());
+    }
+    return comparison;
+  }
+
+  private void finish(Finishing state) {
+    if (stream.lastChange.isAfter(started.plus(LAST_CHANGES))) {
+      refuseToFinish(STILL_WRITTEN);
+    } else if (stream.isQuiet(state.request().quietSeconds())) {
+      if (state instanceof Draining draining && !draining.trustsStream()) {
+        checkpoint.beginFinalComparison(context.now());
+      } else {
+        makeWritable(state.request());
+      }
+    }
+  }
+
+  private void makeWritable(FinishRequest request) {
+    SourceSettings settings =
+        new SourceSettings(
+            source, context.operations(), table.account(), table.name(), context.now());
+    copy.flush().note().ifPresent(settings.notes::add);
+    // A disabled stream, or a shard that is not known yet, would look quiet too.
+    stream.list();
+    // The settings may have been slow to read.
+    poll();
+    if (checkpoint.state() instanceof Finishing
+        && isDrained()
+        && stream.isQuiet(request.quietSeconds())
+        && context.now().isBefore(request.expires())) {
+      writable = settings.toWritable(table, context.now());
+      if (checkpoint.state() instanceof Draining) {
+        settings.notes.add(
+            "Finished without a final comparison. Changes that the source's stream has withheld are missing.");
+      }
+      checkpoint.recordFinish(settings.notes, context.now());
+    }
+  }
+
+  private void refuseToFinish(String reason) {
+    checkpoint.refuseToFinish(reason);
+    close();
+  }
+
+  /** Releases what a scan holds. Another step may follow. */
+  @Override
+  public void close() {
+    slot.close();
+    comparison = null;
+    if (export != null) {
+      export.close();
+      export = null;
+    }
+  }
+}

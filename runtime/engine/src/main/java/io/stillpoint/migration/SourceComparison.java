@@ -1,0 +1,170 @@
+package io.stillpoint.migration;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.catalog.index.ExpiryIndex;
+import io.stillpoint.engine.item.write.WriteContributors;
+import io.stillpoint.engine.job.transfer.Cursor;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.model.StoredItem;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the copy with the source while both change, and repairs what differs.
+ *
+ * <p>A scan of the source finds missing and outdated items. Finding those that only the copy has
+ * takes a costly read of each key. To avoid most of these, the comparison adds up the hashes of the
+ * source's keys by bucket, subtracts those of the copy, and examines only the buckets that are not
+ * zero. A restart loses the sums, which causes more reads but hides nothing. Not thread-safe.
+ */
+final class SourceComparison {
+  private static final int BUCKETS = 1 << 17;
+
+  /** How far the source's clock may be ahead when its TTL deletes an item. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+
+  private final TableData copy;
+  private final ItemTransfer transfer;
+  private final ComparisonProgress progress;
+  private final InstantSource clock;
+  private final AtomicLongArray sums = new AtomicLongArray(BUCKETS);
+  private final boolean lostSums;
+  private Cursor summed = Cursor.START;
+
+  SourceComparison(
+      TableData copy, ItemTransfer transfer, ComparisonProgress progress, InstantSource clock) {
+    this.copy = copy;
+    this.transfer = transfer;
+    this.progress = progress;
+    this.clock = clock;
+    lostSums = progress.extrasFrom() != null;
+  }
+
+  /** Continues the comparison, and returns whether it is complete. */
+  boolean step(Deadline until) {
+    boolean scanned =
+        transfer.scan(
+            progress.scan(),
+            until,
+            items -> {
+              items.keySet().forEach(key -> add(key, 1));
+              repair(items);
+            });
+    while (scanned && !until.hasPassed()) {
+      if (!lostSums && summed.scan() == 0) {
+        Page page = copy.sizedPage(Spaces.ITEMS, summed.from(), TableData.MAX_PAGE_ENTRIES);
+        page.entries().forEach(item -> add(item.key(), -1));
+        summed = summed.after(page);
+      } else if (!lostSums
+          && progress.extrasFrom() == null
+          && IntStream.range(0, BUCKETS).allMatch(i -> sums.get(i) == 0)) {
+        return true;
+      } else if (transfer.allowed(1) == 0) {
+        return false;
+      } else if (!examine()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Reads the next keys of the suspect buckets from the source. Returns whether more follow. */
+  private boolean examine() {
+    Page page = copy.sizedPage(Spaces.ITEMS, progress.extrasFrom(), 5 * transfer.readLimit());
+    int limit = Math.max(1, transfer.allowed(transfer.readLimit()));
+    List<EntryKey> suspects =
+        page.entries().stream()
+            .map(Entry::key)
+            .filter(key -> lostSums || sums.get(bucket(hash(key))) != 0)
+            .limit(limit)
+            .toList();
+    transfer.spend(suspects.size());
+    transfer.read(suspects, this::repair);
+    progress.resumeExtrasAt(
+        suspects.size() == limit
+            ? suspects.get(limit - 1).next()
+            : Cursor.START.after(page).from());
+    return progress.extrasFrom() != null;
+  }
+
+  private void add(EntryKey key, int sign) {
+    long hash = hash(key);
+    sums.addAndGet(bucket(hash), sign * hash);
+  }
+
+  private static long hash(EntryKey key) {
+    return ByteBuffer.wrap(key.joined().sha256().array()).getLong();
+  }
+
+  private static int bucket(long hash) {
+    return (int) hash & (BUCKETS - 1);
+  }
+
+  /** Writes the items that differ, or whose derived entries an interrupted load has left out. */
+  private void repair(Map<EntryKey, @Nullable Entry> items) {
+    TableDefinition table = copy.copy().definition();
+    List<EntryKey> keys = List.copyOf(items.keySet());
+    Map<EntryKey, @Nullable Entry> differing = new TreeMap<>();
+    Map<Integer, Map<EntryKey, EntryKey>> ownersBySpace = new HashMap<>();
+    Set<EntryKey> expired = new HashSet<>();
+    copy.lookUp(
+        Spaces.ITEMS,
+        keys,
+        (own, i) -> {
+          Entry item = items.get(keys.get(i));
+          if (own == null || item == null || !own.value().equals(item.value())) {
+            differing.put(keys.get(i), item);
+            if (own != null && item == null && isExpired(table, own)) {
+              expired.add(own.key());
+            }
+          } else {
+            WriteContributors.derive(
+                table,
+                own,
+                (entry, space) ->
+                    ownersBySpace
+                        .computeIfAbsent(space, any -> new HashMap<>())
+                        .put(entry.key(), own.key()));
+          }
+        });
+    ownersBySpace.forEach(
+        (space, owners) -> {
+          List<EntryKey> derived = List.copyOf(owners.keySet());
+          copy.lookUp(
+              space,
+              derived,
+              (entry, i) -> {
+                if (entry == null) {
+                  differing.put(owners.get(derived.get(i)), items.get(owners.get(derived.get(i))));
+                }
+              });
+        });
+    transfer.write(differing, true);
+    // TTL goes on at a fenced source, so its deletions must not keep a migration from finishing.
+    progress.addDifferences(differing.size() - expired.size());
+  }
+
+  private boolean isExpired(TableDefinition table, Entry item) {
+    long now = clock.instant().plus(CLOCK_TOLERANCE).getEpochSecond();
+    return table
+        .setting(TimeToLive.SETTING)
+        .filter(ttl -> ExpiryIndex.isExpired(ttl, StoredItem.of(item), now))
+        .isPresent();
+  }
+}

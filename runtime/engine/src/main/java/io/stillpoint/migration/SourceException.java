@@ -1,0 +1,39 @@
+package io.stillpoint.migration;
+
+/** Reports, for the operator, why the source of a migration could not be read or followed. */
+final class SourceException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /** Takes the place of DynamoDB's error type if there was no response. */
+  static final String NO_ANSWER = "NoAnswer";
+
+  /** Takes the place of the error type if the source has rejected its own LastEvaluatedKey. */
+  static final String CURSOR_REFUSED = "CursorRefused";
+
+  private final String type;
+  private final boolean fatal;
+
+  SourceException(String type, String message, boolean fatal) {
+    super(message, null, false, false);
+    this.type = type;
+    this.fatal = fatal;
+  }
+
+  /** Creates a failure that no retry can repair, and that therefore stops the migration. */
+  static SourceException fatal(String message) {
+    return new SourceException("", message, true);
+  }
+
+  static SourceException unanswered(String message) {
+    return new SourceException(NO_ANSWER, message, false);
+  }
+
+  /** Returns whether the source answered with this DynamoDB error. */
+  boolean is(String errorType) {
+    return type.equals(errorType);
+  }
+
+  boolean isFatal() {
+    return fatal;
+  }
+}

@@ -1,0 +1,212 @@
+package io.stillpoint.migration;
+
+import static io.stillpoint.migration.SourceTable.child;
+import static io.stillpoint.migration.SourceTable.list;
+import static io.stillpoint.migration.SourceTable.number;
+import static io.stillpoint.migration.SourceTable.text;
+
+import io.stillpoint.backup.RecoveredTable;
+import io.stillpoint.backup.request.TableSchema;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.format.table.TableTags;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.CreateTable;
+import io.stillpoint.protocol.model.RestoreTarget;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the source's settings to a definition, and names those that it has to leave out. */
+final class SourceSettings {
+  private static final String READ_TTL = "DescribeTimeToLive";
+  private static final String READ_TAGS = "ListTagsOfResource";
+
+  final JsonFields description;
+  final List<String> notes = new ArrayList<>();
+
+  /** The table as it should be once it is writable. */
+  final TableDefinition definition;
+
+  private final SourceTable source;
+
+  /** The optional operations that have failed, so that their settings are unknown. */
+  private final Set<String> failed = new HashSet<>();
+
+  /** Reads the source. Throws {@code ServiceException} if Stillpoint cannot create such a table. */
+  SourceSettings(
+      SourceTable source, TableOperations tables, String account, String name, Instant now) {
+    this.source = source;
+    description = source.describe();
+    Map<String, Json> members = new LinkedHashMap<>(description.object().members());
+    members.entrySet().removeIf(this::leavesOut);
+    members.put("Tags", readTags());
+    RestoreTarget target =
+        RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));
+    Supplier<TableDefinition> define =
+        () -> {
+          CreateTable request =
+              target.toCreateTable(TableSchema.ofDefinition(new Json.Obj(members)));
+          return tables.withStreamAndTags(tables.define(account, request, now), request);
+        };
+    TableDefinition table;
+    try {
+      table = define.get();
+    } catch (ServiceException e) {
+      members.remove("SSEDescription");
+      table = define.get();
+      notes.add("Encryption is not carried over. " + e.getMessage());
+    }
+    definition =
+        table
+            .withIndexes(table.indexes(), table.nextSpace() + 1)
+            .with(TimeToLive.SETTING, readTimeToLive(table.nextSpace()))
+            .with(ChangeLogSettings.SETTING, readRecovery(ChangeLogSettings.of(table), now));
+    noteAttachments();
+  }
+
+  /** Notes a member of the description that no table can have. Indexes are never left out. */
+  private boolean leavesOut(Map.Entry<String, Json> member) {
+    try {
+      if (!member.getKey().matches("(LocalSecondary|GlobalSecondary|Vector)Indexes")) {
+        TableSchema.ofDefinition(new Json.Obj(Map.ofEntries(member)));
+      }
+      return false;
+    } catch (IllegalArgumentException e) {
+      if (!member.getValue().equals(new Json.Arr(List.of()))) {
+        notes.add(member.getKey() + " is not carried over.");
+      }
+      return true;
+    }
+  }
+
+  private @Nullable TimeToLive readTimeToLive(int space) {
+    JsonFields ttl = child(readTable(READ_TTL), "TimeToLiveDescription");
+    return text(ttl, "TimeToLiveStatus").startsWith("ENABL")
+        ? new TimeToLive(ttl.text("AttributeName"), space, false)
+        : null;
+  }
+
+  private Json readTags() {
+    List<Json> tags = new ArrayList<>();
+    String next = "";
+    do {
+      JsonFields page = readResource(READ_TAGS, next.isEmpty() ? null : next);
+      for (JsonFields tag : list(page, "Tags")) {
+        if (tag.text("Key").startsWith("aws:")) {
+          notes.add("The tag " + tag.text("Key") + " is reserved for AWS and not carried over.");
+        } else {
+          tags.add(tag.object());
+        }
+      }
+      next = text(page, "NextToken");
+    } while (!next.isEmpty());
+    return new Json.Arr(tags);
+  }
+
+  private ChangeLogSettings readRecovery(ChangeLogSettings log, Instant now) {
+    JsonFields backups = readTable("DescribeContinuousBackups");
+    JsonFields recovery =
+        child(child(backups, "ContinuousBackupsDescription"), "PointInTimeRecoveryDescription");
+    int days = (int) number(recovery, "RecoveryPeriodInDays");
+    return text(recovery, "PointInTimeRecoveryStatus").equals("ENABLED")
+        ? log.withRecovery(days == 0 ? 35 : days, now)
+        : log;
+  }
+
+  private void noteAttachments() {
+    JsonFields policy = readResource("GetResourcePolicy", null);
+    if (!text(policy, "Policy").isEmpty()) {
+      notes.add("The resource policy is not carried over. Grant access with key:create.");
+    }
+    JsonFields kinesis = readTable("DescribeKinesisStreamingDestination");
+    for (JsonFields each : list(kinesis, "KinesisDataStreamDestinations")) {
+      notes.add("The Kinesis destination " + text(each, "StreamArn") + " is not carried over.");
+    }
+  }
+
+  private JsonFields readTable(String operation) {
+    return readOptional(operation, out -> out.member("TableName", source.migration().table()));
+  }
+
+  private JsonFields readResource(String operation, @Nullable String token) {
+    String arn = text(description, "TableArn");
+    return readOptional(
+        operation, out -> out.member("ResourceArn", arn).member("NextToken", token));
+  }
+
+  /**
+   * Returns an empty object if the source lacks a feature, or answers with an error. The items
+   * matter more than a setting, which the operator can make by hand.
+   */
+  private JsonFields readOptional(String operation, Consumer<JsonWriter> members) {
+    try {
+      return source.call(operation, members);
+    } catch (SourceException e) {
+      if (e.is(SourceException.NO_ANSWER)) {
+        throw e;
+      } else if (Stream.of("UnknownOperation", "PolicyNotFound", "Validation")
+          .noneMatch(type -> e.is(type + "Exception"))) {
+        failed.add(operation);
+        notes.add("A setting cannot be read and is not carried over. " + e.getMessage());
+      }
+      return new JsonFields(new Json.Obj(Map.of()));
+    }
+  }
+
+  /** Returns the read-only copy. Its loads bypass the change log, so it cannot have one yet. */
+  TableDefinition toCopy() {
+    return definition
+        .withSettings(
+            definition.billingMode(), definition.throughput(), definition.tableClass(), false)
+        .with(ChangeLogSettings.SETTING, null)
+        .with(TableMigration.SETTING, source.migration());
+  }
+
+  /**
+   * Gives a copy the source's current settings, and notes what has changed beyond those. The copy
+   * keeps its TTL and tags if the source's cannot be read.
+   */
+  TableDefinition toWritable(TableDefinition copy, Instant now) {
+    for (IndexDefinition index : definition.indexes()) {
+      if (copy.index(index.name())
+          .filter(
+              own -> own.key().equals(index.key()) && own.projection().equals(index.projection()))
+          .isEmpty()) {
+        notes.add(
+            "The source's index "
+                + index.name()
+                + " is newer than the copy. Create it with UpdateTable.");
+      }
+    }
+    TableDefinition table =
+        copy.withSettings(
+            definition.billingMode(), definition.throughput(), definition.tableClass(), false);
+    if (!failed.contains(READ_TTL)
+        && !copy.setting(TimeToLive.SETTING)
+            .map(TimeToLive::attribute)
+            .equals(definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute))) {
+      notes.add("TTL is disabled, because the source's setting has changed. Use UpdateTimeToLive.");
+      table = table.with(TimeToLive.SETTING, null);
+    }
+    TableDefinition tagged = failed.contains(READ_TAGS) ? copy : definition;
+    return RecoveredTable.withSettings(table, definition, now)
+        .with(TableTags.SETTING, tagged.setting(TableTags.SETTING).orElse(null))
+        .with(TableMigration.SETTING, null);
+  }
+}

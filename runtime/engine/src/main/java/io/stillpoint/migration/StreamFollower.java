@@ -1,0 +1,249 @@
+package io.stillpoint.migration;
+
+import static io.stillpoint.migration.SourceTable.number;
+import static io.stillpoint.migration.SourceTable.text;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.migration.Checkpoint.Listing;
+import io.stillpoint.migration.Checkpoint.StreamPosition;
+import io.stillpoint.migration.Shard.Status;
+import io.stillpoint.protocol.json.JsonFields;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Follows all shards of the source's stream. The records only name keys, so a shard need not wait
+ * for its parent. Not thread-safe.
+ */
+final class StreamFollower {
+  /** For each page of 100 shards, because DynamoDB allows ten DescribeStream calls a second. */
+  private static final Duration LIST_INTERVAL = Duration.ofSeconds(5);
+
+  private static final Duration CHILD_LIST_INTERVAL = Duration.ofMillis(250);
+
+  /** How long the children of a closed shard normally take to be listed, at most. */
+  private static final Duration CHILD_DELAY = Duration.ofMinutes(1);
+
+  private static final int CONCURRENT_SHARDS = 8;
+  private static final int QUIET_PAGES = 10;
+
+  private final MigrationContext context;
+  private final SourceTable source;
+  private final Checkpoint checkpoint;
+
+  /** When this follower started, or last saw a client's change. */
+  volatile Instant lastChange;
+
+  private final AtomicLong changedPages = new AtomicLong();
+
+  StreamFollower(MigrationContext context, SourceTable source, Checkpoint checkpoint) {
+    this.context = context;
+    this.source = source;
+    this.checkpoint = checkpoint;
+    lastChange = context.now();
+  }
+
+  /** Checks that the table and its stream are still the same, and adds the new shards. */
+  StreamPosition list() {
+    Instant now = context.now();
+    JsonFields table = source.describe();
+    String id = text(table, "TableId") + "/" + number(table, "CreationDateTime");
+    Listing earlier = checkpoint.listing();
+    if (earlier != null && !earlier.tableId().equals(id)) {
+      throw SourceException.fatal(
+          "The source table was deleted and created again. Use migration:abort, and start anew.");
+    }
+    String arn = source.requireStream(table);
+    StreamPosition followed = checkpoint.stream();
+    if (followed != null && !followed.arn().equals(arn)) {
+      throw SourceException.fatal("The source's stream was replaced by " + arn + ".");
+    }
+    Map<String, JsonFields> listed = new LinkedHashMap<>();
+    Instant created = listShards(source, arn, listed);
+    Instant exported =
+        earlier == null && !source.migration().export().isEmpty()
+            ? new ExportFolder(source.migration().export()).requireCovered(table, created, now)
+            : null;
+    List<Shard> shards = new ArrayList<>(shards());
+    Set<String> known = shards.stream().map(shard -> shard.id).collect(Collectors.toSet());
+    Set<String> parents =
+        listed.values().stream()
+            .map(shard -> text(shard, "ParentShardId"))
+            .collect(Collectors.toSet());
+    listed.forEach(
+        (shardId, shard) -> {
+          String parent = text(shard, "ParentShardId");
+          if (exported != null) {
+            shards.add(new Shard(shardId, parent, Status.OPEN, created, exported));
+          } else if (earlier == null || followed == null) {
+            // Not by EndingSequenceNumber, which some servers report for an open shard too.
+            boolean open = !parents.contains(shardId);
+            shards.add(
+                new Shard(shardId, parent, open ? Status.UNANCHORED : Status.CLOSED, created, now));
+          } else if (!known.contains(shardId)) {
+            if (!parent.isEmpty() && !known.contains(parent) && !listed.containsKey(parent)) {
+              throw SourceException.fatal(parent + " was trimmed before it was read.");
+            }
+            shards.add(new Shard(shardId, parent, Status.OPEN, earlier.time(), earlier.time()));
+          }
+        });
+    StreamPosition position = new StreamPosition(arn, shards);
+    checkpoint.recordListing(new Listing(id, number(table, "ItemCount"), now), position);
+    List<Shard> childless = awaitingChildren().toList();
+    shards.removeIf(
+        shard ->
+            shard.status == Status.CLOSED
+                && !listed.containsKey(shard.id)
+                && !childless.contains(shard));
+    return position;
+  }
+
+  /** Collects the shards by ID, and returns when the stream was created. */
+  static Instant listShards(SourceTable source, String arn, Map<String, JsonFields> into) {
+    for (String last = ""; ; ) {
+      String after = last.isEmpty() ? null : last;
+      JsonFields page =
+          source
+              .call(
+                  "DescribeStream",
+                  out -> out.member("StreamArn", arn).member("ExclusiveStartShardId", after))
+              .child("StreamDescription");
+      if (!page.text("StreamStatus").equals("ENABLED")) {
+        throw new SourceException(
+            "",
+            "The source's stream is " + page.text("StreamStatus") + ".",
+            page.text("StreamStatus").startsWith("DISABL"));
+      }
+      SourceTable.list(page, "Shards").forEach(shard -> into.put(shard.text("ShardId"), shard));
+      last = text(page, "LastEvaluatedShardId");
+      if (last.isEmpty()) {
+        return Instant.ofEpochMilli(
+            (long) (1e3 * Double.parseDouble("0" + text(page, "CreationRequestDateTime"))));
+      }
+    }
+  }
+
+  /**
+   * Reads a page of each shard, as far as time allows.
+   *
+   * @param changed receives the keys before this call ends, even if it fails. It must apply or
+   *     store them, because the shards have moved on
+   */
+  void poll(KeySchema schema, Deadline until, Consumer<List<EntryKey>> changed) {
+    StreamPosition followed = checkpoint.stream();
+    StreamPosition position = followed == null || isListingDue() ? list() : followed;
+    List<Shard> shards = position.shards();
+    List<Shard> open = open().toList();
+    if (shards.isEmpty()) {
+      throw new SourceException("", "The source's stream has no shard.", false);
+    }
+    for (int from = 0;
+        from < open.size() && (from == 0 || !until.hasPassed());
+        from += CONCURRENT_SHARDS) {
+      List<Shard> batch = open.subList(from, Math.min(open.size(), from + CONCURRENT_SHARDS));
+      // The next call begins with the shards that this one does not reach.
+      shards.removeAll(batch);
+      shards.addAll(batch);
+      Set<EntryKey> keys = ConcurrentHashMap.newKeySet();
+      try {
+        MigrationContext.inParallel(
+            context.polls(),
+            batch,
+            shard -> {
+              if (shard.poll(
+                  source,
+                  position.arn(),
+                  context.now(),
+                  key -> keys.add(SourceTable.key(schema, key)))) {
+                lastChange = context.now();
+                changedPages.incrementAndGet();
+              }
+            });
+      } finally {
+        changed.accept(List.copyOf(keys));
+      }
+    }
+  }
+
+  private boolean isListingDue() {
+    Duration interval =
+        awaitingChildren().anyMatch(shard -> !isOverdue(shard))
+            ? CHILD_LIST_INTERVAL
+            : LIST_INTERVAL;
+    Listing last = checkpoint.listing();
+    return last == null
+        || Duration.between(last.time(), context.now())
+                .abs()
+                .compareTo(interval.multipliedBy(1 + shards().size() / 100))
+            > 0;
+  }
+
+  private List<Shard> shards() {
+    StreamPosition position = checkpoint.stream();
+    return position == null ? List.of() : position.shards();
+  }
+
+  private Stream<Shard> open() {
+    return shards().stream().filter(shard -> shard.status != Status.CLOSED);
+  }
+
+  /** Returns the closed shards whose later changes are in a shard that is not listed yet. */
+  private Stream<Shard> awaitingChildren() {
+    Set<String> parents = shards().stream().map(shard -> shard.parent).collect(Collectors.toSet());
+    return shards().stream()
+        .filter(shard -> shard.status == Status.CLOSED && !parents.contains(shard.id));
+  }
+
+  private boolean isOverdue(Shard closed) {
+    return closed.readTo.plus(CHILD_DELAY).isBefore(context.now());
+  }
+
+  /** Returns why part of the stream cannot be read, or an empty string. */
+  String problem() {
+    return awaitingChildren().anyMatch(this::isOverdue)
+        ? "The source lists no child of a shard that it has closed."
+        : "";
+  }
+
+  /** Returns whether every change from now on will be seen. */
+  boolean isAnchored() {
+    return checkpoint.stream() != null
+        && open().noneMatch(shard -> shard.status == Status.UNANCHORED);
+  }
+
+  /** Returns how many pages with a client's change this follower has read. */
+  long changedPages() {
+    return changedPages.get();
+  }
+
+  boolean isBehind() {
+    return open().anyMatch(Shard::isBehind);
+  }
+
+  /** Returns the time before which every record has been read. */
+  Instant readTo() {
+    return Stream.concat(open(), awaitingChildren())
+        .map(shard -> shard.readTo)
+        .min(Instant::compareTo)
+        .orElse(Instant.EPOCH);
+  }
+
+  /** Returns whether all shards are drained, and no client has written for some seconds. */
+  boolean isQuiet(long seconds) {
+    return open().allMatch(shard -> !shard.isBehind() && shard.quietPages >= QUIET_PAGES)
+        && awaitingChildren().findAny().isEmpty()
+        && readTo().isAfter(lastChange.plusSeconds(seconds));
+  }
+}

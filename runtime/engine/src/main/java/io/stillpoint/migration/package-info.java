@@ -1,0 +1,2 @@
+/** Copies a live table from another DynamoDB endpoint; see docs/internals/migration.md. */
+package io.stillpoint.migration;

@@ -1,0 +1,223 @@
+package io.stillpoint.backup;
+
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.snapshot.TableSnapshot;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.files.Digests;
+import io.stillpoint.backup.recovery.DisasterRecoveryAdmin;
+import io.stillpoint.backup.recovery.StateSaver;
+import io.stillpoint.backup.request.BackupAdmin;
+import io.stillpoint.backup.request.BackupOperations;
+import io.stillpoint.engine.EngineService;
+import io.stillpoint.engine.JobAdmin;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
+import io.stillpoint.engine.dynamodb.auth.TestKeys;
+import io.stillpoint.engine.dynamodb.dispatch.Client;
+import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.snapshot.SnapshotAdmin;
+import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.table.lifecycle.StepListeners;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * An engine with backups and without OSGi. Its folder holds the store and the bucket {@code files}.
+ */
+final class BackupServer implements AutoCloseable {
+  static final String TABLE = "Music";
+
+  /** The number of large items that fill three data files. */
+  static final int LARGE_ITEMS = 30;
+
+  static final String SCHEMA =
+      "'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'k','AttributeType':'N'},{'AttributeName':'g','AttributeType':'S'}],'KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
+          + "'GlobalSecondaryIndexes':[{'IndexName':'byG','KeySchema':[{'AttributeName':'g','KeyType':'HASH'}],'Projection':{'ProjectionType':'KEYS_ONLY'}}]";
+
+  final List<BackupStep> steps = new CopyOnWriteArrayList<>();
+  final TestEngine engine;
+  final SnapshotDirectory directory;
+  final SnapshotSource source;
+  final SnapshotAdmin snapshots;
+  final BackupContext context;
+  final BackupService service;
+  final BackupAdmin backups;
+  final JobAdmin jobs;
+  final KeyRing keys;
+  final RecordSignatures signatures;
+
+  /** Saves only when a test runs it. */
+  final StateSaver saver;
+
+  final DisasterRecoveryAdmin recovery;
+
+  private final JobMonitor monitor;
+  final Client client;
+  volatile Consumer<BackupStep> onStep = step -> {};
+  private final Path folder;
+  private final TestBackend backend;
+  private final EngineService requests;
+
+  BackupServer(Path folder, TestBackend backend) {
+    this(folder, backend, Duration.ofMinutes(1));
+  }
+
+  BackupServer(Path folder, TestBackend backend, Duration lease) {
+    this.folder = folder;
+    this.backend = backend;
+    engine = TestEngine.on(backend);
+    directory = new SnapshotDirectory(engine.backends);
+    directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
+    source = new SnapshotSource(engine.backends, engine.registry, directory);
+    snapshots = new SnapshotAdmin(engine.backends, source, directory);
+    SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
+    BackupStores stores =
+        BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);
+    keys = TestKeys.ring(engine.registry, folder.resolve("keys"));
+    signatures = new RecordSignatures(keys);
+    context =
+        new BackupContext(
+            engine.backends,
+            engine.registry,
+            engine.tables,
+            engine.control,
+            source,
+            stores,
+            signatures,
+            // A checkpoint follows every batch.
+            Duration.ZERO,
+            StepListeners.of(
+                step -> {
+                  steps.add(step);
+                  onStep.accept(step);
+                }));
+    service = BackupService.of(context, settings, lease);
+    BackupOperations operations = new BackupOperations(service, engine.operations);
+    backups = new BackupAdmin(service, operations, engine.operations);
+    saver = new StateSaver(engine.backends, engine.registry, service, keys);
+    recovery =
+        new DisasterRecoveryAdmin(service, operations, engine.operations, engine.registry, keys);
+    monitor = new JobMonitor(engine.registry);
+    jobs = new JobAdmin(engine.registry, monitor);
+    requests =
+        new EngineService(
+            Authenticator.NONE,
+            engine.backends,
+            engine.tables,
+            engine.registry,
+            engine.operations,
+            new AccountOperations(settings),
+            settings);
+    requests.addBackups(operations);
+    client = new Client(requests);
+  }
+
+  void createTable(String table, int items, int itemBytes) {
+    client.ok("CreateTable", "{'TableName':'" + table + "'," + SCHEMA + "}");
+    engine.awaitStatus(table, "ACTIVE");
+    for (int k = 0; k < items; k++) {
+      put(table, k, "v".repeat(itemBytes));
+    }
+  }
+
+  void createLargeTable() {
+    createTable(TABLE, LARGE_ITEMS, 390_000);
+  }
+
+  void put(String table, int key, String value) {
+    client.ok(
+        "PutItem",
+        "{'TableName':'%s','Item':{'k':{'N':'%d'},'g':{'S':'g%d'},'v':{'S':'%s'}}}"
+            .formatted(table, key, key % 3, value));
+  }
+
+  String startBackup() {
+    return backups.create(ACCOUNT, TABLE, "test", 0);
+  }
+
+  String backUp() {
+    return expect(startBackup(), "COMPLETED").id();
+  }
+
+  /** Waits for a job to finish, and checks its final state. */
+  JobSummary expect(String id, String state) {
+    await(
+        "job " + id + " has finished",
+        () -> service.jobs().find(id).orElseThrow().status().isFinished());
+    JobSummary job = jobs.await(id, running -> false);
+    assertEquals(state, job.state(), () -> "[BKP-3/state] " + job);
+    return job;
+  }
+
+  void awaitIdle() {
+    await("all jobs have finished", () -> service.jobs().active(job -> true).isEmpty());
+  }
+
+  void awaitAbsent(String table) {
+    await(table + " is gone", () -> !engine.list("{}").contains(table));
+  }
+
+  StoredTable stored(String table) {
+    return backend.tables().stream()
+        .filter(each -> each.name().equals(table))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** Returns the digests of the items, and the contents of the index. */
+  List<String> contents(String table) {
+    List<String> contents =
+        new ArrayList<>(
+            List.of(client.ok("Scan", "{'TableName':'" + table + "','IndexName':'byG'}")));
+    try (TableSnapshot snapshot =
+        backend.snapshots().openTableSnapshot(ACCOUNT, table, TestEngine.deadline())) {
+      Stream.generate(snapshot.items()::next)
+          .takeWhile(Objects::nonNull)
+          .forEach(entry -> contents.add(Digests.sha256(entry.value())));
+    }
+    return contents;
+  }
+
+  /** Returns every file in the store, temporary ones included. A backup's data files sort first. */
+  List<Path> files() throws IOException {
+    try (Stream<Path> paths = Files.walk(Files.createDirectories(folder.resolve("store")))) {
+      return paths.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  static void assertContains(String expected, String actual) {
+    assertTrue(actual.contains(expected), () -> "expected '" + expected + "' in: " + actual);
+  }
+
+  @Override
+  public void close() {
+    requests.close();
+    saver.close();
+    service.close();
+    monitor.close();
+    snapshots.close();
+    engine.close();
+  }
+}

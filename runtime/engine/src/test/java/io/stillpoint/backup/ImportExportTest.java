@@ -1,0 +1,434 @@
+package io.stillpoint.backup;
+
+import static io.stillpoint.backup.BackupServer.TABLE;
+import static io.stillpoint.backup.BackupServer.assertContains;
+import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.airlift.compress.zstd.ZstdOutputStream;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.files.ImportReader;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.ExportRequest;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.dynamodb.dispatch.Client;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.testing.Waits;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.model.ImportFormat;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests imports and exports on a bucket that is a directory. */
+@Tag("BKP-6")
+@Tag("DDB-6")
+class ImportExportTest extends BackupFixture {
+  private static final String JSON = "'InputFormat':'DYNAMODB_JSON'";
+  private static final String CSV = "'InputFormat':'CSV'";
+  private static final String LINE = "{'Item':{'k':{'N':'1'},'g':{'S':'old'}}}\n";
+  private static final String EXPORT =
+      "{'TableArn':'Music','S3Bucket':'files','S3Prefix':'out','ClientToken':'t'}";
+
+  private Path write(String name, String text) throws IOException {
+    Path file = Files.createDirectories(folder.resolve("files")).resolve(name);
+    try (OutputStream raw = Files.newOutputStream(file);
+        OutputStream out =
+            name.endsWith(".gz")
+                ? new GZIPOutputStream(raw)
+                : name.endsWith(".zst") ? new ZstdOutputStream(raw) : raw) {
+      out.write(Bytes.utf8(text.replace('\'', '"')).array());
+    }
+    return file;
+  }
+
+  private static String request(String table, String prefix, String format) {
+    return "{'S3BucketSource':{'S3Bucket':'files','S3KeyPrefix':'%s'},%s,'TableCreationParameters':{'TableName':'%s',%s}}"
+        .formatted(prefix, format, table, BackupServer.SCHEMA);
+  }
+
+  private static String member(String response, String name) {
+    return response.replaceFirst(".*?'" + name + "':'([^']*)'.*", "$1");
+  }
+
+  /** Returns the description of the finished import. */
+  private String runImport(String table, String prefix, String format) {
+    String arn =
+        member(server.client.ok("ImportTable", request(table, prefix, format)), "ImportArn");
+    server.awaitIdle();
+    return server.client.ok("DescribeImport", "{'ImportArn':'" + arn + "'}");
+  }
+
+  private String scan(String table) {
+    return server.client.ok("Scan", "{'TableName':'" + table + "'}");
+  }
+
+  @Test
+  void importsCompressedJsonAndKeepsLastDuplicate() throws IOException {
+    write(
+        "a1.gz",
+        LINE
+            + IntStream.range(2, 301)
+                .mapToObj("{'Item':{'k':{'N':'%d'}}}\n"::formatted)
+                .collect(Collectors.joining()));
+    write("a2.zst", "\r\n{ 'Item': {'s':{'SS':['b','a']}, 'k':{'N':'1.0'}, 'g':{'S':'new'}} }");
+    assertContains("'ImportedItemCount':301", runImport("Copy", "a", JSON));
+    assertContains("'s':{'SS':['a','b']}", scan("Copy"));
+    assertContains("'Count':300", scan("Copy"));
+    assertContains("[{'g':{'S':'new'},'k':{'N':'1'}}]", server.contents("Copy").get(0));
+  }
+
+  @Test
+  void importsCsv() throws IOException {
+    write("a.csv", "\uFEFFk,g,v\r\n1,,'x,''y''\nz'\r\n2,b,007\r\n");
+    runImport("One", "a", CSV);
+    assertContains(
+        "[{'k':{'N':'1'},'v':{'S':'x,\\'y\\'\\nz'}},{'g':{'S':'b'},'k':{'N':'2'},'v':{'S':'007'}}]",
+        scan("One"));
+    write("b.zst", "é|5");
+    runImport(
+        "Two",
+        "b",
+        CSV
+            + ",'InputCompressionType':'ZSTD','InputFormatOptions':{'Csv':{'Delimiter':'|','HeaderList':['g','k']}}");
+    assertContains("[{'g':{'S':'é'},'k':{'N':'5'}}]", scan("Two"));
+    String token = member(server.client.ok("ListImports", "{'PageSize':1}"), "NextToken");
+    assertContains(
+        "table/Two",
+        member(server.client.ok("ListImports", "{'NextToken':'" + token + "'}"), "TableArn"));
+  }
+
+  @Test
+  void skipsBadInputAndReportsFileAndLine() throws IOException {
+    for (String line :
+        List.of(
+            "{'Item':",
+            "{}",
+            "{'Item':{'g':{'S':'no key'}}}",
+            "{'Item':{'k':{'N':'1'},'g':{'N':'1'}}}",
+            "{'Item':{'k':{'N':'" + "1".repeat(39) + "'}}}",
+            "{'Item':{'k':{'N':'1'},'v':{'S':'" + "x".repeat(410_000) + "'}}}",
+            "{'Item':{'k':{'N':'private'}}}",
+            "{'Item':{'k':{'N':'1'},'v':{'SS':['private]\\n','private]\\n']}}}",
+            "{'Item':{'k':{'N':'1'},'v':{'BS':['privateA','privateA']}}}",
+            "private")) {
+      assertSkips(
+          write("bad", LINE + "\n" + line + "\n" + LINE.replace('1', '2')),
+          JSON,
+          "bad, line 3: ",
+          2);
+    }
+    assertSkips(
+        write("bad", LINE + "x".repeat(5 << 20) + "\n" + LINE), JSON, "rest of the file", 1);
+    for (String line : List.of("private,a", ",a", "2", "2,a,b")) {
+      assertSkips(write("bad", "k,v\n1,'a\nb'\n" + line + "\n3,c"), CSV, "bad, line 4: ", 2);
+    }
+    assertSkips(write("bad", "k,v\n1,a\n2,'open\n3,c\n"), CSV, "bad, line 3: ", 1);
+    assertSkips(write("bad", LINE), JSON + ",'InputCompressionType':'GZIP'", "bad, line 1: ", 0);
+  }
+
+  private void assertSkips(Path source, String format, String message, int imported) {
+    String table = "t" + UUID.randomUUID();
+    String description = runImport(table, source.getFileName().toString(), format);
+    assertContains("'ImportStatus':'FAILED'", description);
+    assertContains("'FailureCode':'ItemValidationError'", description);
+    assertFalse(description.contains("private"), description);
+    assertContains(message, description);
+    assertContains("'ImportedItemCount':" + imported + ",'ErrorCount':1", description);
+    assertContains("'ProcessedItemCount':" + (imported + 1), description);
+    assertContains("'Count':" + imported, scan(table));
+  }
+
+  @Test
+  void countsEachErrorOnceAcrossRetriesAndFiles() throws IOException {
+    write(
+        "a1",
+        IntStream.range(0, 100)
+            .mapToObj("bad\n{'Item':{'k':{'N':'%d'}}}\n"::formatted)
+            .collect(Collectors.joining()));
+    write("a2", "bad\nbad");
+    AtomicBoolean failed = new AtomicBoolean();
+    server.onStep =
+        step -> {
+          if (step == BackupStep.CHECKPOINTED && !failed.getAndSet(true)) {
+            throw new TransientException("interrupted");
+          }
+        };
+    String description = runImport("Copy", "a", JSON);
+    assertContains("'ImportedItemCount':100,'ErrorCount':102", description);
+    assertContains("a1, line 1: ", description);
+    assertContains("'Count':100", scan("Copy"));
+  }
+
+  @Test
+  void appliesOrRejectsEveryMemberOfDefinition() throws IOException {
+    Path file = write("a", LINE);
+    String schema = "{" + BackupServer.SCHEMA;
+    String settings =
+        ",'Tags':[{'Key':'a','Value':'b'}],'DeletionProtectionEnabled':true,'WarmThroughput':{'ReadUnitsPerSecond':13000},"
+            + "'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'}}";
+    server.expect(importInShell("Copy", file, schema + settings), "COMPLETED");
+    String table = server.client.ok("DescribeTable", "{'TableName':'Copy'}");
+    List.of("13000", "'DeletionProtectionEnabled':true", "'StreamEnabled':true")
+        .forEach(setting -> assertContains(setting, table));
+    assertContains(
+        "'Key':'a'",
+        server.client.ok(
+            "ListTagsOfResource", "{'ResourceArn':'" + member(table, "TableArn") + "'}"));
+    Map.of(
+            "ProvisionedThroughput",
+            schema + ",'ProvisionedThroughput':{'ReadCapacityUnits':5}}",
+            "Replicas",
+            schema + ",'Replicas':[{}]}",
+            "GlobalSecondaryIndex",
+            schema.replace("Indexes", "Index") + "}",
+            "Projektion",
+            schema.replace("'Projection'", "'Projektion'") + "}",
+            "TimeToLive",
+            "{'TimeToLive':{},'Table':" + schema + "}}",
+            "encryptedAtRest",
+            schema + ",'SSEDescription':{'SSEType':'KMS','KMSMasterKeyArn':'arn:key'}}")
+        .forEach(
+            (name, definition) ->
+                assertContains(
+                    name,
+                    assertThrows(
+                            AdminException.class, () -> importInShell("Other", file, definition))
+                        .getMessage()));
+  }
+
+  @Test
+  void rejectsTruncatedArchives() throws IOException {
+    for (String name : List.of("cut.gz", "cut.zst")) {
+      Path file = write(name, LINE.repeat(10));
+      byte[] whole = Files.readAllBytes(file);
+      for (int length : List.of(2, whole.length / 2, whole.length - 4)) {
+        assertFails(Files.write(file, Arrays.copyOf(whole, length)), name + ", line ");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"two.gz", "two.zst"})
+  void readsEveryMemberOrFails(String name) throws IOException {
+    Path file = write(name, "\uFEFF" + LINE + " \r\n");
+    Bytes member = Bytes.wrap(Files.readAllBytes(file));
+    byte[] both = member.concat(member).array();
+    Files.write(file, both);
+    assertContains("'ImportedItemCount':2", runImport("Copy", "two", JSON));
+    for (int length = member.length() + 1; length < both.length; length++) {
+      Files.write(file, Arrays.copyOf(both, length));
+      assertThrows(BackupException.class, () -> countItems(name), length + " bytes");
+    }
+    both[member.length()] ^= 1;
+    assertFails(Files.write(file, both), name + ", line");
+  }
+
+  private long countItems(String name) {
+    BackupStore store = server.context.stores().bucket(ACCOUNT, "files");
+    ImportFormat format = new ImportFormat(false, null, ',', List.of());
+    TableDefinition table = TableDocument.decode(server.stored("Copy").document());
+    try (ItemSource.Items items =
+        new ImportReader(store, store.list(name), false, format, table, true).open(0)) {
+      return Stream.generate(items::next).takeWhile(Objects::nonNull).count();
+    }
+  }
+
+  /** The file has a skippable frame and several blocks, one of them run-length encoded. */
+  @Test
+  void importsOutputOfPzstd() throws IOException {
+    Files.write(
+        write("p.zst", ""),
+        Base64.getDecoder()
+            .decode(
+                "UCpNGAQAAABNAAAAKLUv/QRYXAEAJAJ7Ikl0ZW0iOnsiayI6eyJOIjoiMSJ9LCJ2Ijp7IlMiOiJ4AQDa/s/BEwIAEHh1AAAweCJ9fX0KAQD9Ex0IAWoZ2Yg="));
+    assertContains("'ImportedItemCount':1", runImport("Copy", "p", JSON));
+  }
+
+  @Test
+  void rejectsUnfinishedExport() {
+    server.createTable(TABLE, 5, 1);
+    AtomicReference<String> response = new AtomicReference<>("");
+    server.onStep =
+        step -> {
+          if (step == BackupStep.DATA_WRITTEN) {
+            response.set(server.client.send("ImportTable", request("Copy", "out", JSON)).text());
+          }
+        };
+    server.client.ok("ExportTableToPointInTime", EXPORT);
+    server.awaitIdle();
+    assertContains("incomplete", response.get());
+  }
+
+  private String importInShell(String table, Path source, String definition) {
+    return server.backups.importTable(
+        new Backups.ImportRequest(
+            ACCOUNT, table, source, definition.replace('\'', '"'), null, null));
+  }
+
+  @Test
+  @Tag("OPS-5")
+  void importsNoLocalPathThatWasPlantedInTheDatabase() throws IOException {
+    String real = importInShell("Real", write("real.json", LINE), "{" + BackupServer.SCHEMA + "}");
+    server.awaitIdle();
+    BackupJob template = server.service.jobs().find(real).orElseThrow();
+    BackupJob planted =
+        server
+            .service
+            .newJob(BackupJob.Kind.IMPORT, template.table())
+            .with(BackupJob.Parameter.FORMAT, template.get(BackupJob.Parameter.FORMAT))
+            .with(BackupJob.Parameter.PATH, write("secret.json", LINE).toString());
+
+    server.service.start(planted);
+
+    try (JobMonitor monitor = new JobMonitor(server.engine.registry)) {
+      Waits.await(
+          "the job has been tried",
+          () ->
+              !monitor.check(JobRecords.QUEUE).isEmpty()
+                  || server.service.jobs().active(job -> true).isEmpty());
+      assertContains("is not signed", monitor.check(JobRecords.QUEUE).toString());
+    }
+    List<SensitiveRecord> waiting = server.signatures.unconfirmed();
+    assertContains("secret.json", waiting.get(0).content());
+    server.signatures.confirm(waiting);
+    assertEquals(List.of(), server.signatures.unconfirmed());
+  }
+
+  /** The shell's import stops at the first error. */
+  private void assertFails(Path source, String message) {
+    String table = "t" + UUID.randomUUID();
+    assertContains(
+        message,
+        server
+            .expect(importInShell(table, source, "{" + BackupServer.SCHEMA + "}"), "FAILED")
+            .toString());
+    server.awaitAbsent(table);
+  }
+
+  @Test
+  void importsItsOwnExportAndDetectsIncompleteCopy() throws Exception {
+    server.createTable(TABLE, 5, 1);
+    String arn = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
+    assertContains(arn, server.client.ok("ExportTableToPointInTime", EXPORT));
+    assertContains(
+        "ExportConflict",
+        server.client.fails("ExportTableToPointInTime", EXPORT.replace("'out'", "'other'")));
+    server.awaitIdle();
+    Path summary =
+        folder
+            .resolve("files")
+            .resolve(
+                member(
+                    server.client.ok("DescribeExport", "{'ExportArn':'" + arn + "'}"),
+                    "ExportManifest"));
+    assertContains("\"itemCount\":5", Files.readString(summary));
+    assertContains("\"s3SseKmsKeyId\":null", Files.readString(summary));
+    assertTrue(Files.exists(summary.resolveSibling("_started")));
+    for (String name : List.of("manifest-summary", "manifest-files")) {
+      byte[] md5 =
+          MessageDigest.getInstance("MD5")
+              .digest(Files.readAllBytes(summary.resolveSibling(name + ".json")));
+      assertEquals(
+          Base64.getEncoder().encodeToString(md5),
+          Files.readString(summary.resolveSibling(name + ".md5")));
+    }
+    runImport("Copy", "out", JSON);
+    assertEquals(server.contents(TABLE), server.contents("Copy"));
+
+    String data = server.context.stores().bucket(ACCOUNT, "files").list("out").get(1).key();
+    Path replaced = write(data, LINE.repeat(5));
+    assertContains("does not match the checksum", runImport("Damaged", "out", JSON));
+    server.awaitAbsent("Damaged");
+    Files.delete(replaced);
+    assertFails(summary.getParent(), "is missing");
+  }
+
+  @Test
+  void importsSnapshotExportWithDescribeTableOutput() throws IOException {
+    server.createTable(TABLE, 5, 1);
+    Path file = write("music.jsonl.other", "not JSON").resolveSibling("music.jsonl");
+    server.snapshots.export(ExportRequest.of(ACCOUNT, TABLE, file), progress -> true);
+    String description = server.client.send("DescribeTable", "{'TableName':'Music'}").text();
+    server.expect(
+        server.backups.importTable(
+            new Backups.ImportRequest(ACCOUNT, "Copy", file, description, null, null)),
+        "COMPLETED");
+    assertEquals(server.contents(TABLE), server.contents("Copy"));
+  }
+
+  @Test
+  void confinesClientsToTheirAccountAndBuckets() {
+    server.createTable(TABLE, 1, 1);
+    String export = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
+    String backup = server.service.jobs().find(server.backUp()).orElseThrow().arn();
+    assertContains(
+        "outside the store", server.client.fails("ImportTable", request("Copy", "../store", JSON)));
+    assertContains(
+        "outside the store",
+        server.client.fails(
+            "ExportTableToPointInTime",
+            "{'TableArn':'Music','S3Bucket':'files','S3Prefix':'../store'}"));
+    assertContains(
+        "not configured",
+        server.client.fails("ExportTableToPointInTime", "{'TableArn':'Music','S3Bucket':'store'}"));
+
+    Caller stranger = new Caller("111111111111", "localhost");
+    Client other =
+        new Client(
+            (request, reply) ->
+                server
+                    .client
+                    .handler()
+                    .handle(
+                        new Request(stranger, request.operation(), request.body(), request.id()),
+                        reply));
+    assertContains("not configured", other.fails("ImportTable", request("Copy", "out", JSON)));
+    assertEquals("{'BackupSummaries':[]}", other.ok("ListBackups", "{}"));
+    assertEquals("{'ExportSummaries':[]}", other.ok("ListExports", "{}"));
+    for (String account : List.of(ACCOUNT, stranger.account())) {
+      assertContains(
+          "ExportNotFound",
+          other.fails(
+              "DescribeExport", "{'ExportArn':'" + export.replace(ACCOUNT, account) + "'}"));
+      for (String operation : List.of("DescribeBackup", "DeleteBackup", "RestoreTableFromBackup")) {
+        assertContains(
+            "BackupNotFound",
+            other.fails(
+                operation,
+                "{'TargetTableName':'Copy','BackupArn':'"
+                    + backup.replace(ACCOUNT, account)
+                    + "'}"));
+      }
+    }
+  }
+}

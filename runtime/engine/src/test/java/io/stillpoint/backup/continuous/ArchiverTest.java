@@ -1,0 +1,388 @@
+package io.stillpoint.backup.continuous;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.KeyRange;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.ChangeLog;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.LogHead;
+import io.stillpoint.engine.item.write.DeleteAction;
+import io.stillpoint.engine.item.write.ItemAction;
+import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.item.write.Precondition;
+import io.stillpoint.engine.item.write.PutAction;
+import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.engine.testing.TestClock;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.KeyAttribute;
+import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.Throughput;
+import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.support.concurrent.Stages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the archiver pass by pass on SQLite and a directory store. */
+@Tag("DDB-6")
+class ArchiverTest {
+  private static final TableDefinition TABLE =
+      new TableDefinition(
+              TableId.random(),
+              Caller.DEFAULT_ACCOUNT,
+              "Orders",
+              TableStatus.ACTIVE,
+              Instant.EPOCH,
+              new KeySchema(new KeyAttribute("k", AttributeValue.Type.N), null),
+              TableDefinition.PAY_PER_REQUEST,
+              Throughput.NONE,
+              "STANDARD",
+              false,
+              List.of(),
+              Spaces.FIRST_INDEX,
+              null)
+          .with(ChangeLogSettings.SETTING, new ChangeLogSettings(List.of(), 1, 2, 0));
+
+  private final TestBackend backend = TestBackend.inMemory();
+  private final TestClock clock = new TestClock();
+  private final BackendDirectory backends = new BackendDirectory(true, clock);
+  private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
+  private final TableDirectory tables = new TableDirectory(backends, registry);
+  private final ItemWriter writer =
+      new ItemWriter(
+          new TableAccess(backends, tables, ForkJoinPool.commonPool()),
+          new WriteCommitter(ForkJoinPool.commonPool()));
+  private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
+
+  private final ChangeLogs logs = new ChangeLogs(backends, tables);
+  @TempDir private Path folder;
+  private BackupStores stores;
+  private Archiver archiver;
+
+  /** The items that the table had at a restorable time. */
+  private record Point(Archive archive, Set<Map<String, AttributeValue>> items) {}
+
+  @BeforeEach
+  void start() {
+    // Only the archiver sequences.
+    backends
+        .services()
+        .addStorage(
+            backend.storage(),
+            Map.of(
+                BackendProperties.INSTANCE,
+                "local",
+                BackendProperties.CONTRACT,
+                BackendProperties.CONTRACT_VERSION,
+                BackendProperties.CONCURRENCY,
+                8));
+    StoredTable stored =
+        backend
+            .storage()
+            .create(
+                new NewTable(
+                    TABLE.id(),
+                    TABLE.account(),
+                    TABLE.name(),
+                    TABLE.spaces(),
+                    TableDocument.encode(TABLE)),
+                TableData.defaultDeadline());
+    tables.cache(LocatedTable.of("local", stored), clock.after(Duration.ofDays(365)));
+    stores = BackupStores.of(folder, Map.of(), null);
+    // The tests run each pass themselves.
+    logs.close();
+    archiver =
+        new Archiver(
+            new ArchiverContext(
+                logs,
+                registry,
+                stores,
+                store -> {},
+                () -> "deployment",
+                new KnownTimelines(backends, registry),
+                "server",
+                clock),
+            TABLE);
+  }
+
+  @AfterEach
+  void stop() {
+    backends.close();
+    backend.close();
+  }
+
+  @Test
+  void replaysWritesThatOverlapBaseCopy() {
+    IntStream.range(0, 20).forEach(key -> write(key, "x".repeat(200_000)));
+    archiver.run();
+    archiver.run();
+    assertEquals(
+        Optional.empty(),
+        archiver.published().orElseThrow().window(clock.instant()),
+        "[DDB-6/base]");
+    write(0, null);
+    write(1, "after its copy");
+    write(18, null);
+    write(19, "before its copy");
+    assertRestores(archive());
+  }
+
+  /** A Cassandra replica that missed the deletes brings the outbox entries back. */
+  @Test
+  void ignoresRecordsRevivedAfterLogIsTrimmed() {
+    archive();
+    write(1, "old");
+    write(2, "old");
+    KeyRange all = new KeyRange.OfSpace(null, null);
+    List<Entry> outbox =
+        logs.withLog(TABLE, log -> log.range(Spaces.PENDING, all, 10, Fetch.VALUES).entries());
+    assertEquals(2, outbox.size());
+    write(1, "new");
+    write(2, null);
+    archive();
+    clock.advance(Duration.ofHours(25));
+    do {
+      archive();
+    } while (logs.withLog(TABLE, logs.sequencer()::trim));
+    LogHead trimmed = logs.withLog(TABLE, ChangeLog::head);
+    assertEquals(trimmed.next(), trimmed.first(), "the log is empty");
+
+    logs.withLog(
+        TABLE,
+        log -> {
+          log.storage().load(log.table().at(), Spaces.PENDING, outbox, log.deadlines().get());
+          return null;
+        });
+    assertRestores(archive());
+    assertEquals(trimmed.next(), logs.withLog(TABLE, ChangeLog::head).next(), "no record repeats");
+  }
+
+  @Test
+  void claimsOnlyWhatStoreHoldsAndLosesNothingInOutage() throws IOException {
+    archive();
+    Files.move(folder.resolve("store"), folder.resolve("unmounted"));
+    IntStream.range(0, 20).forEach(key -> write(key, "x".repeat(200_000)));
+    Instant written = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    assertThrows(BackupException.class, archiver::run);
+    Files.move(folder.resolve("unmounted"), folder.resolve("store"));
+    archiver.run();
+    assertTrue(archiver.published().orElseThrow().latest().isBefore(written), "[DDB-6/latest]");
+    assertRestores(archive());
+  }
+
+  @Test
+  void keepsRecoveryPeriodAndDeletesOlderFiles() {
+    List<Point> days = new ArrayList<>();
+    for (int day = 0; day < 7; day++) {
+      clock.advance(Duration.ofHours(25));
+      archive();
+      for (int key = day; key < day + 3; key++) {
+        write(key, key == day ? null : "day " + day);
+      }
+      days.add(archive());
+    }
+    Archive archive = days.get(6).archive();
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+    assertEquals(4, stores.store().folders(archive.folder()).size());
+    days.subList(3, 7).forEach(this::assertRestores);
+    assertEquals(
+        days.subList(5, 7),
+        days.stream()
+            .filter(
+                day ->
+                    archive.window(clock.instant()).orElseThrow().contains(day.archive().latest()))
+            .toList());
+    clock.advance(Duration.ofDays(4));
+    ArchiveCleaner.clean(stores.store(), Set.of(archive.folder()), clock.instant());
+    assertRestores(days.get(6));
+    // The archive of a lost deployment waits for its recovery.
+    SavedState.Table saved = new SavedState.Table(archive.table().id(), "", "", "", null);
+    new SavedState("lost", archive.latest(), List.of(saved), Map.of(), Set.of(), Set.of(), Set.of())
+        .save(stores.store());
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+    assertRestores(days.get(6));
+    // So does that of a table whose instance is lost, while its deployment keeps running.
+    saved = new SavedState.Table(archive.table().id(), "", "", "", archive.table());
+    new SavedState("lost", clock.instant(), List.of(saved), Map.of(), Set.of(), Set.of(), Set.of())
+        .save(stores.store());
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+    assertRestores(days.get(6));
+    stores.store().delete("deployments/lost.json");
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+    assertEquals(List.of(), stores.store().list(Archive.ROOT));
+  }
+
+  @Test
+  void startsAnotherArchiveAfterDatabaseIsRestored() {
+    archive();
+    ArchiveCheckpoint backup = logs.withLog(TABLE, ArchiveCheckpoint::read);
+    write(1, "first history");
+    Point first = archive();
+    assertEquals(
+        true,
+        logs.withLog(
+            TABLE,
+            log -> ArchiveCheckpoint.read(log).replace(log, backup.nextChunk(), backup.state())));
+    write(1, "second history");
+    Point second = archive();
+    assertNotEquals(first.archive().id(), second.archive().id(), "[DDB-6/fork]");
+    assertRestores(first);
+    assertRestores(second);
+  }
+
+  @Test
+  void detectsEveryDamagedMissingOrSwappedFile() {
+    for (int key = 0; key < 3; key++) {
+      write(key, "value");
+      archive();
+    }
+    Point point = archive();
+    BackupStore store = stores.store();
+    List<String> keys =
+        store.list(Archive.ROOT).stream().map(BackupStore.StoredObject::key).toList();
+    for (String key : keys) {
+      Bytes intact = store.get(key).orElseThrow();
+      byte[] flipped = intact.array().clone();
+      flipped[flipped.length / 2] ^= 1;
+      Bytes other = store.get(keys.get((keys.indexOf(key) + 1) % keys.size())).orElseThrow();
+      for (Bytes damaged :
+          List.of(Bytes.wrap(flipped), intact.slice(0, intact.length() - 1), other)) {
+        store.put(key, damaged);
+        assertThrows(BackupException.class, () -> prepare(point), key);
+      }
+      store.delete(key);
+      assertThrows(BackupException.class, () -> prepare(point), key);
+      store.put(key, intact);
+    }
+    assertRestores(point);
+  }
+
+  @Test
+  void findsLatestVersionsAcrossPartitions() throws IOException {
+    List<Bytes> digests =
+        IntStream.range(0, 1_000)
+            .mapToObj(key -> Bytes.utf8("k" + key).sha256().slice(0, ItemVersion.DIGEST_LENGTH))
+            .toList();
+    try (LatestVersions versions = new LatestVersions(150_000)) {
+      for (int i = 0; i < 150_000; i++) {
+        versions.add(
+            i, new ItemVersion(0, digests.get(i % 1_000), Bytes.utf8(i % 3 == 0 ? "" : "{}")));
+      }
+      assertEquals(
+          List.of(true, true, false),
+          Stream.of(versions.resolveNext(), versions.resolveNext(), versions.resolveNext())
+              .toList());
+      assertEquals(
+          IntStream.range(149_000, 150_000).filter(i -> i % 3 != 0).boxed().toList(),
+          versions.live().stream().boxed().toList());
+    }
+  }
+
+  /** Runs passes until the current time is restorable. */
+  private Point archive() {
+    Instant now = clock.instant();
+    for (int pass = 0; pass < 100; pass++) {
+      archiver.run();
+      if (archiver
+          .published()
+          .flatMap(archive -> archive.window(now))
+          .filter(window -> window.latest().isAfter(now))
+          .isPresent()) {
+        return new Point(archiver.published().orElseThrow(), Set.copyOf(items.values()));
+      }
+    }
+    throw new AssertionError("the archive does not advance");
+  }
+
+  private ItemSource prepare(Point point) {
+    ItemSource source =
+        new PointInTimeSource(stores.store(), point.archive().folder(), point.archive().latest());
+    assertTrue(source.prepare(Deadline.after(Duration.ofMinutes(1))));
+    return source;
+  }
+
+  private void assertRestores(Point point) {
+    try (SourceCursor cursor = new SourceCursor(prepare(point), SourceCursor.Checkpoint.START)) {
+      assertEquals(
+          point.items(),
+          Stream.generate(cursor::next)
+              .takeWhile(Objects::nonNull)
+              .map(StoredItem::attributes)
+              .collect(Collectors.toSet()),
+          "[DDB-6/restored]");
+      assertEquals(point.items().size(), cursor.checkpoint().items());
+    }
+  }
+
+  /** Puts an item, or deletes it if the value is null. */
+  private void write(int key, String value) {
+    items.compute(
+        key,
+        (k, old) ->
+            value == null
+                ? null
+                : Map.of("k", AttributeValue.n(key), "v", AttributeValue.s(value)));
+    ItemAction action =
+        value == null
+            ? new DeleteAction(Map.of("k", AttributeValue.n(key)), Precondition.NONE)
+            : new PutAction(StoredItem.of(items.get(key)), Precondition.NONE);
+    Stages.await(
+        writer.write(
+            TABLE.account(),
+            TableRef.of(TABLE.name()),
+            action,
+            false,
+            TableData.defaultDeadline()));
+  }
+}

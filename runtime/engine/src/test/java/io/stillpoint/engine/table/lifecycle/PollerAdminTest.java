@@ -1,0 +1,68 @@
+package io.stillpoint.engine.table.lifecycle;
+
+import static io.stillpoint.engine.testing.Waits.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.engine.admin.PollerStatus;
+import io.stillpoint.engine.testing.TestBackend;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the control plane status shown to operators. */
+@Tag("OPS-4")
+class PollerAdminTest {
+  private static final String CREATE =
+      "{\"TableName\":\"Music\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"
+          + "[{\"AttributeName\":\"a\",\"AttributeType\":\"S\"}],"
+          + "\"KeySchema\":[{\"AttributeName\":\"a\",\"KeyType\":\"HASH\"}]}";
+
+  @Test
+  void reportsPendingDeletionWithDueTime() {
+    try (TestBackend backend = TestBackend.inMemory();
+        TestEngine engine = TestEngine.on(backend)) {
+      PollerAdmin poller = new PollerAdmin(engine.control, engine.backends);
+      engine.create(CREATE);
+      engine.awaitStatus("Music", "ACTIVE");
+      assertEquals(List.of(), poller.status().operations());
+      await("the poller is idle", () -> poller.status().state().equals("IDLE"));
+
+      engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
+      engine.delete("Music");
+      PollerStatus status =
+          await(
+              "the next pass is scheduled",
+              () -> poller.status().nextWake().isPresent() ? poller.status() : null);
+      PollerStatus.Operation deletion = status.operations().get(0);
+      assertEquals("DeleteTable", deletion.name());
+      assertEquals("WORKING", status.state(), "a deletion is pending");
+      assertEquals("Music", deletion.table());
+      assertEquals("local", deletion.instance());
+      // The pass is scheduled by a relative delay, so the two times differ slightly.
+      assertTrue(
+          Duration.between(deletion.due().orElseThrow(), status.nextWake().orElseThrow())
+                  .abs()
+                  .compareTo(Duration.ofSeconds(1))
+              < 0,
+          status.toString());
+      assertEquals(1, status.wakes().get("start"));
+      assertTrue(status.wakes().get("table") >= 1, status.toString());
+
+      long before = status.passes();
+      poller.wake();
+      await("a pass follows the wake-up", () -> poller.status().passes() > before);
+      assertEquals(1, poller.status().wakes().get("operator"));
+    }
+  }
+
+  @Test
+  void reportsUnavailableHomeInstance() {
+    try (TestEngine engine = new TestEngine(step -> {})) {
+      PollerStatus status = new PollerAdmin(engine.control, engine.backends).status();
+      assertTrue(status.problem().contains("'local'"), status.problem());
+      assertEquals(List.of(), status.operations());
+    }
+  }
+}

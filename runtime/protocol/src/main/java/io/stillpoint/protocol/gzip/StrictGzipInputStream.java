@@ -1,0 +1,73 @@
+package io.stillpoint.protocol.gzip;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/**
+ * Reads every member of a gzip file. The JDK's stream would report a damaged header of a later
+ * member as the end of the file.
+ */
+public final class StrictGzipInputStream extends GZIPInputStream {
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final int TRAILER_BYTES = 8;
+
+  private final CountingInput input;
+
+  /** The file offset at which the inflater's input ends. */
+  private long bufferEnd;
+
+  public StrictGzipInputStream(InputStream compressed) throws IOException {
+    super(new CountingInput(compressed), BUFFER_BYTES);
+    input = (CountingInput) in;
+  }
+
+  @Override
+  protected void fill() throws IOException {
+    super.fill();
+    bufferEnd = input.count;
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    int count = super.read(buffer, offset, length);
+    if (count < 0
+        && (input.read() >= 0 || input.count != bufferEnd - inf.getRemaining() + TRAILER_BYTES)) {
+      throw new ZipException("the rest of the file is not valid gzip data");
+    }
+    return count;
+  }
+
+  private static final class CountingInput extends FilterInputStream {
+    private long count;
+
+    CountingInput(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read() throws IOException {
+      int value = in.read();
+      count += value < 0 ? 0 : 1;
+      return value;
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int read = in.read(buffer, offset, length);
+      count += Math.max(0, read);
+      return read;
+    }
+
+    /**
+     * Makes the JDK look for a further member even if the network has not delivered it yet
+     * (JDK-7036144).
+     */
+    @Override
+    public int available() {
+      return 1;
+    }
+  }
+}
