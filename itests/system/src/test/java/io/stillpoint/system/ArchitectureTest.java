@@ -2,12 +2,14 @@ package io.stillpoint.system;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -26,7 +28,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Enforces the rules of docs/internals/architecture.md on the main classes of every module. */
 class ArchitectureTest {
@@ -39,10 +40,9 @@ class ArchitectureTest {
    */
   private static final List<String> ENGINE_LAYERS =
       List.of(
-          "migration",
-          "admin",
+          "server",
           "dynamodb",
-          "backup",
+          "snapshot",
           "table",
           "changelog",
           "job",
@@ -50,8 +50,12 @@ class ArchitectureTest {
           "catalog",
           "backend",
           "codec",
+          "admin",
           "request",
           "time");
+
+  /** The engine and the features that run inside it. */
+  private static final String[] ENGINE_AND_FEATURES = packages(PROJECT, "engine backup migration");
 
   private static JavaClasses main;
 
@@ -111,11 +115,13 @@ class ArchitectureTest {
     "vendor, api support",
     "tck, api support format",
     "protocol, api format",
-    "engine, api support format protocol",
+    "engine, api support format protocol backup",
+    "backup, api support format protocol engine",
+    "migration, api support format protocol engine",
     "plugins, api support engine.admin",
     "http, api support engine.request",
-    "console, api support engine.admin plugins",
-    "aws, api support engine.backup.store engine.migration.client",
+    "console, api support engine.admin backup.admin migration.admin plugins",
+    "aws, api support backup.store migration.client",
     "junit, junit",
     "launcher, support plugins"
   })
@@ -142,13 +148,13 @@ class ArchitectureTest {
 
   @Test
   void engineSleepsOnlyThroughWait() {
-    assertNoCalls(ENGINE + ".", "java.*\\.(Thread.sleep|TimeUnit.sleep|LockSupport.park.*)");
+    assertNoCalls(resideInAnyPackage(ENGINE_AND_FEATURES), "java.*\\.(Thread.sleep|TimeUnit.sleep|LockSupport.park.*)");
   }
 
   @Test
   void onlyTheTimePackageSchedulesTheEnginesWork() {
     noClasses()
-        .that(resideInAPackage(ENGINE + ".").and(resideOutsideOfPackages(ENGINE + "time")))
+        .that(resideInAnyPackage(ENGINE_AND_FEATURES).and(resideOutsideOfPackages(ENGINE + "time")))
         .should()
         .dependOnClassesThat()
         .areAssignableTo(ScheduledExecutorService.class)
@@ -158,19 +164,18 @@ class ArchitectureTest {
         .check(main);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"migration", "admin", "backup", "table", "changelog", "job", "catalog"})
-  void backgroundWorkReadsTheEngineClock(String layer) {
+  @Test
+  void backgroundWorkReadsTheEngineClock() {
     assertNoCalls(
-        ENGINE + layer + "..",
+        resideInAnyPackage(ENGINE_AND_FEATURES)
+            .and(resideOutsideOfPackages(packages(ENGINE, "dynamodb item time"))),
         "java.time.\\w+.(now|system|systemUTC|systemDefaultZone|tick.*)"
             + "|java.lang.System.currentTimeMillis|java.util.(Date|Calendar)\\..*");
   }
 
-  private static void assertNoCalls(String from, String methods) {
+  private static void assertNoCalls(DescribedPredicate<JavaClass> from, String methods) {
     noClasses()
-        .that()
-        .resideInAPackage(from)
+        .that(from)
         .should()
         .accessTargetWhere(targets(methods))
         .check(main);

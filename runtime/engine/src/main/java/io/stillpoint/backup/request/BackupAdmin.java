@@ -127,7 +127,7 @@ public final class BackupAdmin implements Backups {
     return run(() -> operations.restore(findAvailable(backup), target(table), instance).id());
   }
 
-  static RestoreTarget target(String table) {
+  public static RestoreTarget target(String table) {
     return RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(table))));
   }
 

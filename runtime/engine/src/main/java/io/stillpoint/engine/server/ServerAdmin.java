@@ -40,9 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@link Servers}, and reports this server to the others if the store is shared. */
-@Component(
-    service = {Servers.class, ServerAdmin.class},
-    immediate = true)
+@Component(service = Servers.class, immediate = true)
 public final class ServerAdmin implements Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ServerAdmin.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

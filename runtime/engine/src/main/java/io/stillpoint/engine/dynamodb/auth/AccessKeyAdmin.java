@@ -7,7 +7,6 @@ import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
-import io.stillpoint.engine.server.ServerAdmin;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -26,14 +25,12 @@ public final class AccessKeyAdmin implements AccessKeys {
   private static final int CODE_LENGTH = 32;
 
   private final KeyRing ring;
-  private final ServerAdmin servers;
+  private final Servers servers;
   private final RecordSignatures signatures;
 
   @Activate
   public AccessKeyAdmin(
-      @Reference KeyRing ring,
-      @Reference ServerAdmin servers,
-      @Reference RecordSignatures signatures) {
+      @Reference KeyRing ring, @Reference Servers servers, @Reference RecordSignatures signatures) {
     this.signatures = signatures;
     this.servers = servers;
     this.ring = ring;

@@ -295,29 +295,13 @@ public final class TableAdmin implements Tables {
             .serving()
             .map(serving -> "Stale copy; '" + serving.instance() + "' serves the table.")
             .orElse("Not in the name registry; backend:recover can adopt it.");
-    return isProtected(table, copy)
+    return table.isProtected(copy)
         ? new OrphanSummary(
             copy.instance(),
             "",
             OptionalLong.empty(),
-            label(copy) + " has deletion protection. " + detail)
-        : new OrphanSummary(copy.instance(), label(copy), OptionalLong.empty(), detail);
-  }
-
-  /**
-   * Returns the name under which an orphaned copy is listed. Backends' orphan names have no slash.
-   */
-  static String label(LocatedTable copy) {
-    return copy.stored().name() + "/" + copy.stored().id();
-  }
-
-  /**
-   * Returns whether deletion protection applies. It does not apply to stale or incomplete copies.
-   */
-  static boolean isProtected(TableCopies table, LocatedTable copy) {
-    return table.registration() == null
-        && copy.isComplete()
-        && copy.definition().deletionProtection();
+            TableCopies.label(copy) + " has deletion protection. " + detail)
+        : new OrphanSummary(copy.instance(), TableCopies.label(copy), OptionalLong.empty(), detail);
   }
 
   private List<String> reclaimCopies(String instance, List<String> labels, Deadline deadline) {
@@ -325,10 +309,10 @@ public final class TableAdmin implements Tables {
     for (TableCopies table : inventory.find(TableCopies::disagrees)) {
       for (LocatedTable copy : table.orphans()) {
         if (copy.instance().equals(instance)
-            && labels.contains(label(copy))
-            && !isProtected(table, copy)) {
+            && labels.contains(TableCopies.label(copy))
+            && !table.isProtected(copy)) {
           locator.delete(copy, deadline);
-          deleted.add(label(copy));
+          deleted.add(TableCopies.label(copy));
         }
       }
     }

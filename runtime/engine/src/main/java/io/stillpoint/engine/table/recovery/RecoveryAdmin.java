@@ -12,7 +12,6 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.dynamodb.table.TableAdmin;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
 import io.stillpoint.format.table.TableSwap.Role;
@@ -152,8 +151,8 @@ public final class RecoveryAdmin implements Recovery {
       }
     }
     for (LocatedTable copy : table.orphans()) {
-      if (!TableAdmin.isProtected(table, copy)) {
-        remedies.add("table:reclaim " + copy.instance() + " " + TableAdmin.label(copy));
+      if (!table.isProtected(copy)) {
+        remedies.add("table:reclaim " + copy.instance() + " " + TableCopies.label(copy));
       }
     }
     if (table.registration() != null && remedies.isEmpty()) {

@@ -123,6 +123,20 @@ public record TableCopies(
         .toList();
   }
 
+  /**
+   * Returns the name under which an orphaned copy is listed. Backends' orphan names have no slash.
+   */
+  public static String label(LocatedTable copy) {
+    return copy.stored().name() + "/" + copy.stored().id();
+  }
+
+  /**
+   * Returns whether deletion protection applies. It does not apply to stale or incomplete copies.
+   */
+  public boolean isProtected(LocatedTable copy) {
+    return registration == null && copy.isComplete() && copy.definition().deletionProtection();
+  }
+
   /** Returns whether serving a copy is known to discard no write that another copy accepted. */
   public boolean isLossless(LocatedTable copy) {
     if (!copy.isActive()
