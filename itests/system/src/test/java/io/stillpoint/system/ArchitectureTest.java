@@ -9,10 +9,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.stillpoint.support.concurrent.Threads;
@@ -41,6 +41,7 @@ class ArchitectureTest {
   private static final List<String> ENGINE_LAYERS =
       List.of(
           "server",
+          "feature",
           "dynamodb",
           "snapshot",
           "table",
@@ -118,6 +119,7 @@ class ArchitectureTest {
     "engine, api support format protocol backup",
     "backup, api support format protocol engine",
     "migration, api support format protocol engine",
+    "assembly, engine.feature backup migration",
     "plugins, api support engine.admin",
     "http, api support engine.request",
     "console, api support engine.admin backup.admin migration.admin plugins",
@@ -148,7 +150,9 @@ class ArchitectureTest {
 
   @Test
   void engineSleepsOnlyThroughWait() {
-    assertNoCalls(resideInAnyPackage(ENGINE_AND_FEATURES), "java.*\\.(Thread.sleep|TimeUnit.sleep|LockSupport.park.*)");
+    assertNoCalls(
+        resideInAnyPackage(ENGINE_AND_FEATURES),
+        "java.*\\.(Thread.sleep|TimeUnit.sleep|LockSupport.park.*)");
   }
 
   @Test
@@ -174,11 +178,7 @@ class ArchitectureTest {
   }
 
   private static void assertNoCalls(DescribedPredicate<JavaClass> from, String methods) {
-    noClasses()
-        .that(from)
-        .should()
-        .accessTargetWhere(targets(methods))
-        .check(main);
+    noClasses().that(from).should().accessTargetWhere(targets(methods)).check(main);
   }
 
   /** Matches calls and method references by a regular expression for {@code CLASS.METHOD}. */

@@ -99,6 +99,7 @@ public final class BackupService implements AutoCloseable {
   private final JobRunner<JobHandler> runner;
   private final BackupMaintenance maintenance;
   private final Consumer<String> listener;
+  private volatile boolean closed;
 
   @Activate
   public BackupService(
@@ -146,7 +147,6 @@ public final class BackupService implements AutoCloseable {
     listener = instance -> runner.wake();
     context.backends().services().addListener(listener);
     maintenance = new BackupMaintenance(context, new BackupScheduler(context, this));
-    context.control().lifecycle().setFinalBackup(new SystemBackup(context, this));
     runner.wake();
   }
 
@@ -370,6 +370,15 @@ public final class BackupService implements AutoCloseable {
   }
 
   /**
+   * Works on the backup that a deleted table leaves, until the deadline at most.
+   *
+   * @return whether it is complete; false once this service is closed
+   */
+  public boolean completeSystemBackup(LocatedTable sealed, Deadline deadline) {
+    return !closed && new SystemBackup(context, this).complete(sealed, deadline);
+  }
+
+  /**
    * Disables point-in-time recovery if a table is sealed, so that its deletion no longer waits for
    * a backup.
    */
@@ -427,7 +436,7 @@ public final class BackupService implements AutoCloseable {
   @Override
   public void close() {
     context.backends().services().removeListener(listener);
-    context.control().lifecycle().setFinalBackup(null);
+    closed = true;
     maintenance.close();
     continuous.close();
     storeCalls.close();

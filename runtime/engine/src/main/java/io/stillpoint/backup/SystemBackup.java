@@ -11,7 +11,6 @@ import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
@@ -22,12 +21,10 @@ import java.util.List;
  * Makes the backup that a table with point-in-time recovery leaves when it is deleted. It copies
  * nothing: its manifest lists no files, and names the end of the table's archive instead.
  */
-record SystemBackup(BackupContext context, BackupService service)
-    implements TableLifecycle.FinalBackup {
+record SystemBackup(BackupContext context, BackupService service) {
   private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(1);
 
-  @Override
-  public boolean complete(LocatedTable sealed, Deadline deadline) {
+  boolean complete(LocatedTable sealed, Deadline deadline) {
     try {
       return service
           .storeCalls()

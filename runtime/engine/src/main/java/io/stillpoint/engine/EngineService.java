@@ -2,7 +2,6 @@ package io.stillpoint.engine;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.admin.RequestCounts;
@@ -18,9 +17,11 @@ import io.stillpoint.engine.dynamodb.quota.Quotas;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.dynamodb.usage.UsageTracker;
+import io.stillpoint.engine.feature.Features;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
+import io.stillpoint.engine.table.lifecycle.TableListeners;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
@@ -51,6 +52,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   private final EngineAssembly engine;
   private final NameRegistry registry;
+  private final TableListeners tableListeners;
   private final RequestRecorder recorder;
   private final UsageTracker usage;
   private final RegistryCache registrations;
@@ -73,6 +75,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
       @Reference SettingsSource settings) {
     ClassPreloader.load();
     this.registry = registry;
+    tableListeners = tableOperations.listeners();
     usage = new UsageTracker(tables);
     Quotas quotas = new Quotas(settings, tables);
     recorder =
@@ -104,12 +107,13 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
   }
 
   /**
-   * Adds the backup, import and export operations. The framework calls this before any request; an
-   * embedded engine may omit it.
+   * Plugs in the features. The framework calls this before any request, and stops the engine when
+   * one of them stops. An embedded engine may omit the call.
    */
   @Reference
-  public void addBackups(BackupOperations backups) {
-    engine.operations().addAll(backups.operations());
+  public void setFeatures(Features features) {
+    tableListeners.set(features.all());
+    features.all().forEach(feature -> engine.operations().addAll(feature.operations()));
   }
 
   @Override

@@ -85,8 +85,11 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
     signer.register(QUEUE, this::sources);
     instanceListener = instance -> runner.wake();
     backends.services().addListener(instanceListener);
-    control.transitions().onMigrating(table -> steps.schedule(() -> submit(table), Duration.ZERO));
     runner.wake();
+  }
+
+  void submitLater(TableDefinition table) {
+    steps.schedule(() -> submit(table), Duration.ZERO);
   }
 
   private void submit(TableDefinition table) {
@@ -144,7 +147,6 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
   @Override
   public void close() {
     context.backends().services().removeListener(instanceListener);
-    context.control().transitions().onMigrating(table -> {});
     runner.close();
     Scheduler.closeAll(List.of(polls, pages));
   }

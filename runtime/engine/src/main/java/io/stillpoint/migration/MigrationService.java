@@ -50,7 +50,9 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /** Implements {@link Migrations}. A command changes the checkpoint, which the job then reloads. */
-@Component(service = Migrations.class, immediate = true)
+@Component(
+    service = {Migrations.class, MigrationService.class},
+    immediate = true)
 public final class MigrationService implements Migrations, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -87,6 +89,11 @@ public final class MigrationService implements Migrations, AutoCloseable {
   private static DynamoDbTransport onFirstUse(BundleContext bundle) {
     var client = new OptionalBundle<>(bundle, OptionalBundle.AWS, DynamoDbTransport.class);
     return (address, target, body, max) -> client.service().send(address, target, body, max);
+  }
+
+  /** Queues the job of a migration's copy, unless it has one. Does not block. */
+  void ensureJob(TableDefinition copy) {
+    jobs.submitLater(copy);
   }
 
   private static <T> T run(Supplier<T> command) {

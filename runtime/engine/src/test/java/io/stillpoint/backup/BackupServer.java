@@ -12,6 +12,7 @@ import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.recovery.DisasterRecoveryAdmin;
 import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.request.BackupAdmin;
+import io.stillpoint.backup.request.BackupFeature;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.JobAdmin;
@@ -130,7 +131,8 @@ final class BackupServer implements AutoCloseable {
             engine.operations,
             new AccountOperations(settings),
             settings);
-    requests.addBackups(operations);
+    BackupFeature feature = new BackupFeature(service, operations);
+    requests.setFeatures(() -> List.of(feature));
     client = new Client(requests);
   }
 

@@ -155,6 +155,7 @@ class MigrationTest {
                   signatures,
                   lease),
               monitor);
+      requests.setFeatures(() -> List.of(new MigrationFeature(migrations)));
     }
 
     /** Returns the items and the index. Both engines scan in key order. */

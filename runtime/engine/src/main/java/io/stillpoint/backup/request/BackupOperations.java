@@ -62,12 +62,15 @@ public final class BackupOperations {
     this.service = service;
     this.tables = tables;
     continuous = new ContinuousBackupOperations(service, tables);
-    tables.setDeletionGuard(continuous::requireStore);
     transfers = new TransferOperations(service, tables, continuous);
   }
 
+  ContinuousBackupOperations continuous() {
+    return continuous;
+  }
+
   /** Returns the operations by API name. */
-  public Map<String, Operation> operations() {
+  Map<String, Operation> operations() {
     Map<String, Operation> operations = new HashMap<>(transfers.operations());
     operations.putAll(
         Map.of(

@@ -1,9 +1,10 @@
 package io.stillpoint.backup.store;
 
+import io.stillpoint.engine.request.FeatureException;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a failing store or unusable files. */
-public final class BackupException extends RuntimeException {
+public final class BackupException extends FeatureException {
   private static final long serialVersionUID = 1L;
   private final boolean retryable;
   private final String clientMessage;
@@ -30,12 +31,12 @@ public final class BackupException extends RuntimeException {
     clientMessage = "The backup store or bucket is unavailable.";
   }
 
-  /** Returns a message without hosts or paths of the server. */
+  @Override
   public String clientMessage() {
     return clientMessage;
   }
 
-  /** Returns whether the failure may end without an operator, as a network outage does. */
+  @Override
   public boolean isRetryable() {
     return retryable;
   }

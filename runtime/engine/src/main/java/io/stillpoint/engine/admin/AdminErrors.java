@@ -3,7 +3,7 @@ package io.stillpoint.engine.admin;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.util.function.Supplier;
@@ -29,7 +29,7 @@ public final class AdminErrors {
               + statusCommand
               + ". Cause: "
               + e.getMessage());
-    } catch (StorageException | ServiceException | BackupException e) {
+    } catch (StorageException | ServiceException | FeatureException e) {
       throw new AdminException(Throwables.message(e));
     }
   }

@@ -1,15 +1,14 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.support.lifecycle.TemporaryFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,43 +23,59 @@ import org.slf4j.LoggerFactory;
 public final class PartialFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PartialFiles.class);
 
-  private final @Nullable DirectoryStore journal;
+  /** Holds one file for each running task, with the path of its target. */
+  private final @Nullable Path journal;
 
   /** Creates a journal in a folder. With a null folder, nothing is recorded. */
   public PartialFiles(@Nullable Path folder) {
-    journal = folder == null ? null : new DirectoryStore(folder);
+    journal = folder;
   }
 
   /**
    * Runs a task that writes {@code TARGET.UUID.part}. The target is null if the task writes no
    * file.
    */
-  public <T> T whileWriting(Path target, Supplier<T> task) {
-    if (target == null || target.getParent() == null) {
+  public <T> T whileWriting(@Nullable Path target, Supplier<T> task) {
+    if (journal == null || target == null || target.getParent() == null) {
       return task.get();
     }
-    String key = UUID.randomUUID().toString();
-    attempt(journal -> journal.put(key, Bytes.utf8(target.toString())));
+    Path entry = journal.resolve(UUID.randomUUID().toString());
+    try {
+      Files.createDirectories(journal);
+      Files.writeString(
+          entry, target.toString(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+    } catch (IOException e) {
+      // A full data disk must not prevent an export to another disk.
+      warn(e);
+    }
     try {
       return task.get();
     } finally {
-      attempt(journal -> journal.delete(key));
+      try {
+        Files.deleteIfExists(entry);
+      } catch (IOException e) {
+        warn(e);
+      }
     }
   }
 
   /** Deletes the partial files of all recorded tasks. Call it before any task starts. */
   public void cleanUp() {
-    attempt(
-        journal ->
-            journal
-                .list("")
-                .forEach(
-                    entry -> {
-                      journal
-                          .get(entry.key())
-                          .ifPresent(target -> deleteParts(Path.of(target.utf8())));
-                      journal.delete(entry.key());
-                    }));
+    if (journal == null || !Files.isDirectory(journal)) {
+      return;
+    }
+    try (Stream<Path> entries = Files.list(journal)) {
+      for (Path entry : entries.toList()) {
+        // A crash or a full disk can leave an entry empty.
+        Path target = Path.of(new String(Files.readAllBytes(entry), StandardCharsets.UTF_8));
+        if (target.getParent() != null) {
+          deleteParts(target);
+        }
+        Files.delete(entry);
+      }
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
+      warn(e);
+    }
   }
 
   private static void deleteParts(Path target) {
@@ -75,14 +90,7 @@ public final class PartialFiles {
     }
   }
 
-  /** A full data disk must not prevent an export to another disk. */
-  private void attempt(Consumer<DirectoryStore> action) {
-    try {
-      if (journal != null) {
-        action.accept(journal);
-      }
-    } catch (BackupException e) {
-      LOG.warn("Cannot track partial files: {}", e.getMessage());
-    }
+  private static void warn(Exception failure) {
+    LOG.warn("Cannot track partial files: {}", failure.toString());
   }
 }

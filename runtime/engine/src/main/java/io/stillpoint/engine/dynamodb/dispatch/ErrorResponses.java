@@ -10,8 +10,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
-import io.stillpoint.backup.BackupService;
-import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -43,8 +42,9 @@ final class ErrorResponses {
     if (failure instanceof ServiceException service) {
       return service;
     }
-    if (failure instanceof BackupException backup) {
-      return BackupService.toError(backup);
+    if (failure instanceof FeatureException feature) {
+      ErrorType type = feature.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION;
+      return new ServiceException(type, Throwables.message(feature), feature.clientMessage());
     }
     if (failure instanceof StorageException storage) {
       return translateStorage(request, storage);

@@ -5,7 +5,6 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.backup.JobRecords;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -20,6 +19,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
+import io.stillpoint.engine.table.lifecycle.TableListeners;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -51,7 +51,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -81,7 +80,6 @@ public final class TableOperations {
   private final SettingsSource settings;
   private final EngineClock clock;
   private final TableFinder finder;
-  private volatile Consumer<TableDefinition> deletionGuard = table -> {};
 
   @Activate
   public TableOperations(
@@ -319,11 +317,9 @@ public final class TableOperations {
     }
   }
 
-  /**
-   * Sets the last check before a table is deleted. It may block, and throws to reject the request.
-   */
-  public void setDeletionGuard(Consumer<TableDefinition> guard) {
-    deletionGuard = guard;
+  /** Returns the listeners that take part in these operations. */
+  public TableListeners listeners() {
+    return control.lifecycle().listeners();
   }
 
   /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
@@ -343,10 +339,9 @@ public final class TableOperations {
   private Bytes delete(TableInfo table, Deadline deadline) {
     switch (table.status()) {
       case CREATING -> {
-        // A partly restored table whose job is gone would never become ACTIVE, so it may be
-        // deleted.
-        if (table.definition().dueAt() != null
-            || new JobRecords(registry).isBeingLoaded(table.definition().id())) {
+        // Without a due time, a job is filling the table. If that job is gone, the table would
+        // never become ACTIVE, so it may be deleted.
+        if (table.definition().dueAt() != null) {
           throw TableErrors.inUse(table.name(), "created");
         }
       }
@@ -365,11 +360,9 @@ public final class TableOperations {
               ErrorType.RESOURCE_IN_USE,
               "Attempt to change a resource which is still in use: Cannot delete table while indexes are being created, updated, or deleted.");
         }
-        if (new JobRecords(registry).isBeingRead(table.definition().id())) {
-          throw TableErrors.inUse(table.name(), "backed up or exported");
-        }
       }
     }
+    listeners().requireUnused(table);
     requireNoSwap(table);
     if (table.definition().isMigrating()) {
       throw TableErrors.inMigration(table.name());
@@ -380,7 +373,7 @@ public final class TableOperations {
               + " deletion protection first.");
     }
     TableSizes.Sizes sizes = control.sizes().of(table).orElse(UNKNOWN_SIZES);
-    deletionGuard.accept(table.definition());
+    listeners().beforeDeletion(table.definition());
     control.lifecycle().delete(table, transitionDueAt(table.instance()));
     control.sizes().invalidate(table.definition().id());
     return description(

@@ -117,7 +117,9 @@ public final class ControlPlane implements AutoCloseable {
     this.lifecycle = lifecycle;
     this.backfills = new BackfillJobs(backends, tables, registry, lease);
     this.expiry = new ExpiryJobs(backends, tables, registry, lease);
-    this.transitions = new TransitionScheduler(backends, tables, backfills, expiry, workers);
+    this.transitions =
+        new TransitionScheduler(
+            backends, tables, backfills, expiry, workers, lifecycle.listeners());
     this.changeLogs = new ChangeLogs(backends, tables);
     this.sizes = new TableSizes(backends, measurements);
     this.restores = new RestoreMonitor(backends, registry, tables);

@@ -55,7 +55,7 @@ final class TableDeletion {
   private final EngineClock clock;
   private final TableLocator locator;
   private final DeletedStreams streams;
-  private volatile TableLifecycle.@Nullable FinalBackup finalBackup;
+  private final TableListener listener;
 
   /** Deletions that this server has validated and started, by account and table name. */
   private final Map<String, TableIntent> deletions = new ConcurrentHashMap<>();
@@ -65,18 +65,16 @@ final class TableDeletion {
       NameRegistry registry,
       TableDirectory tables,
       IntentTracker intents,
-      DeletedStreams streams) {
+      DeletedStreams streams,
+      TableListener listener) {
     this.streams = streams;
+    this.listener = listener;
     this.backends = backends;
     this.registry = registry;
     this.tables = tables;
     this.intents = intents;
     this.clock = backends.clock();
     locator = tables.locator();
-  }
-
-  void setFinalBackup(TableLifecycle.@Nullable FinalBackup backup) {
-    finalBackup = backup;
   }
 
   /**
@@ -179,17 +177,16 @@ final class TableDeletion {
         table.isSealed() ? table : locator.alter(table, seal(table.definition()), deadline);
     Deadline slice =
         Deadline.after(Duration.ofNanos(deadline.remainingNanos() / SLICES_PER_ATTEMPT));
-    boolean saved = streams.save(sealed, slice, deadline) && backUp(sealed, deadline);
+    boolean saved = streams.save(sealed, slice, deadline) && saveForRecovery(sealed, deadline);
     if (!saved && slice.hasPassed()) {
       intents.slow().add(intent.key());
     }
     return saved;
   }
 
-  private boolean backUp(LocatedTable sealed, Deadline deadline) {
-    TableLifecycle.FinalBackup backup = finalBackup;
+  private boolean saveForRecovery(LocatedTable sealed, Deadline deadline) {
     return !ChangeLogSettings.of(sealed.definition()).hasRecovery()
-        || (backup != null && backup.complete(sealed, deadline));
+        || listener.saveForRecovery(sealed, deadline);
   }
 
   static boolean isDeletionOf(TableIntent intent, TableId table) {

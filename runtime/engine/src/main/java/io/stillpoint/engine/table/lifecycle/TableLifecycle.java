@@ -6,7 +6,6 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
@@ -65,16 +64,6 @@ public final class TableLifecycle {
     TableDefinition apply(TableInfo table, Json.Obj request);
   }
 
-  /** Backs up a sealed table that has point-in-time recovery. */
-  @FunctionalInterface
-  public interface FinalBackup {
-    /**
-     * Works until the deadline at most, and returns whether the backup is complete. May run again,
-     * on any server.
-     */
-    boolean complete(LocatedTable sealed, Deadline deadline);
-  }
-
   private static final Duration INTENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -86,6 +75,7 @@ public final class TableLifecycle {
   private final TableDeletion deletion;
   private final TableCreation creation;
   private final TableAlteration alteration;
+  private final TableListeners listeners = new TableListeners();
   private final Object limitedCreation = new Object();
   private volatile ToLongFunction<String> maxTables = account -> 0;
 
@@ -110,7 +100,8 @@ public final class TableLifecycle {
     this.clock = backends.clock();
     this.intents = new IntentTracker(registry, onStep, takeoverDelay);
     this.deletedStreams = new DeletedStreams(backends, registry);
-    this.deletion = new TableDeletion(backends, registry, tables, intents, deletedStreams);
+    this.deletion =
+        new TableDeletion(backends, registry, tables, intents, deletedStreams, listeners);
     this.creation = new TableCreation(backends, registry, intents, deletion);
     this.alteration = new TableAlteration(backends, registry, tables, intents);
   }
@@ -125,12 +116,8 @@ public final class TableLifecycle {
     intents.setStoredListener(listener);
   }
 
-  /**
-   * Sets what the deletion of a table with point-in-time recovery waits for. While it is null, such
-   * deletions pause.
-   */
-  public void setFinalBackup(@Nullable FinalBackup backup) {
-    deletion.setFinalBackup(backup);
+  public TableListeners listeners() {
+    return listeners;
   }
 
   public DeletedStreams deletedStreams() {

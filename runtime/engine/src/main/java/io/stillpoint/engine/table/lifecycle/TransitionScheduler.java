@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +55,7 @@ public final class TransitionScheduler {
   /** The tables that await a transition. */
   private final Map<TableKey, Transition> pending = new ConcurrentHashMap<>();
 
-  private volatile Consumer<TableDefinition> migrations = table -> {};
+  private final TableListener listener;
 
   private record TableKey(String instance, TableId table) {}
 
@@ -73,19 +72,16 @@ public final class TransitionScheduler {
       TableDirectory tables,
       BackfillJobs backfills,
       ExpiryJobs expiry,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      TableListener listener) {
     this.backends = backends;
     this.tables = tables;
     this.backfills = backfills;
     this.expiry = expiry;
     this.clock = backends.clock();
     this.scheduler = scheduler;
+    this.listener = listener;
     this.slow = new SlowWork<>(clock);
-  }
-
-  /** Sets the listener that starts the job of a migration's copy. It must not block. */
-  public void onMigrating(Consumer<TableDefinition> listener) {
-    migrations = listener;
   }
 
   /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
@@ -102,10 +98,9 @@ public final class TransitionScheduler {
         backfills.cancel(definition.id(), index.space());
       }
     }
+    listener.onDefinition(definition);
     TimeToLive ttl = definition.setting(TimeToLive.SETTING).orElse(null);
-    if (definition.isMigrating()) {
-      migrations.accept(definition);
-    } else if (ttl != null) {
+    if (ttl != null && !definition.isMigrating()) {
       if (ttl.backfilling()) {
         backfills.start(instance, definition.id(), ttl.space());
       }

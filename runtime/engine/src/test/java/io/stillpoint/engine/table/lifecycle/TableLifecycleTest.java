@@ -227,7 +227,8 @@ class TableLifecycleTest {
               engine.tables,
               engine.control.backfills(),
               /* expiry= */ null,
-              scheduler);
+              scheduler,
+              new TableListeners());
       transitions.recover("local");
       transitions.recover("local");
       assertEquals(1, clock.pendingTasks());

@@ -1,0 +1,2 @@
+/** Joins the engine and its features into one bundle. */
+package io.stillpoint.assembly;
