@@ -5,18 +5,14 @@ import io.stillpoint.support.audit.Actor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
-import org.osgi.framework.BundleContext;
 import org.osgi.service.component.ComponentServiceObjects;
-import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferenceScope;
-import org.osgi.util.tracker.ServiceTracker;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -38,9 +34,6 @@ public final class Shell {
 
   private final Map<String, ComponentServiceObjects<ShellCommand>> commands =
       new ConcurrentSkipListMap<>();
-
-  private final Map<Class<?>, ServiceTracker<?, ?>> trackers = new ConcurrentHashMap<>();
-  @Activate BundleContext context;
 
   /** Makes a command available. Called by Declarative Services. */
   @Reference(
@@ -77,28 +70,6 @@ public final class Shell {
   /** Returns the names of all commands in alphabetical order. */
   public List<String> commandNames() {
     return List.copyOf(commands.keySet());
-  }
-
-  /** Returns the console bundle's context. */
-  public BundleContext context() {
-    return context;
-  }
-
-  /** Returns a service if it is currently registered. */
-  public <S> Optional<S> findService(Class<S> type) {
-    return Optional.ofNullable(
-        type.cast(trackers.computeIfAbsent(type, this::openTracker).getService()));
-  }
-
-  private ServiceTracker<?, ?> openTracker(Class<?> type) {
-    ServiceTracker<?, ?> tracker = new ServiceTracker<>(context, type, null);
-    tracker.open();
-    return tracker;
-  }
-
-  /** Returns a service, or fails the command if it is not registered. */
-  public <S> S service(Class<S> type) {
-    return Services.require(findService(type));
   }
 
   /**

@@ -7,28 +7,31 @@ import io.stillpoint.engine.admin.Servers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
 import org.apache.felix.hc.api.execution.HealthCheckMetadata;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /**
  * Runs the registered {@link HealthCheck} services concurrently. A check that throws or times out
- * fails. Thread-safe.
+ * fails, and so does a {@link DeclaredCheck} without a service. Thread-safe.
  */
-@Component(
-    service = {HealthMonitor.class, Servers.HealthSource.class},
-    // Without its checks, a starting or stopping server would look healthy.
-    reference = @Reference(name = "builtIn", service = ServerChecks.class))
+@Component(service = {HealthMonitor.class, Servers.HealthSource.class})
 public final class HealthMonitor implements Servers.HealthSource {
   /** The tag of checks whose failure only a restart can fix. */
   public static final String LIVE = "live";
@@ -49,7 +52,18 @@ public final class HealthMonitor implements Servers.HealthSource {
 
   private final Map<ServiceReference<HealthCheck>, Check> checks = new ConcurrentHashMap<>();
 
+  private final ServiceComponentRuntime components;
+
+  /** Kept because a stopping bundle declares nothing, so that the server would look healthy. */
+  private final List<DeclaredCheck> builtIn;
+
   private record Check(List<String> tags, Probe<Result> probe) {}
+
+  @Activate
+  public HealthMonitor(BundleContext context, @Reference ServiceComponentRuntime components) {
+    this.components = components;
+    builtIn = DeclaredCheck.among(components.getComponentDescriptionDTOs(context.getBundle()));
+  }
 
   @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
   void addCheck(HealthCheck check, ServiceReference<HealthCheck> reference) {
@@ -64,24 +78,24 @@ public final class HealthMonitor implements Servers.HealthSource {
 
   /** Runs all checks now. */
   public List<CheckResult> checkAll() {
-    return run(check -> true, Duration.ZERO, OPERATOR_TIMEOUT);
+    return run(tags -> true, Duration.ZERO, OPERATOR_TIMEOUT);
   }
 
   /** Runs the checks with a tag now. */
   public List<CheckResult> checkTagged(String tag) {
-    return run(check -> check.tags().contains(tag), Duration.ZERO, MONITORING_TIMEOUT);
+    return run(tags -> tags.contains(tag), Duration.ZERO, MONITORING_TIMEOUT);
   }
 
   /** Returns results of all checks that are at most 10 seconds old. */
   public List<CheckResult> recentResults() {
-    return run(check -> true, MAX_AGE, MONITORING_TIMEOUT);
+    return run(tags -> true, MAX_AGE, MONITORING_TIMEOUT);
   }
 
   @Override
   public Servers.Health health() {
     // Recent results could date from before the server was ready.
     List<CheckResult> bad =
-        run(check -> true, Duration.ZERO, MONITORING_TIMEOUT).stream()
+        run(tags -> true, Duration.ZERO, MONITORING_TIMEOUT).stream()
             .filter(result -> !result.ok())
             .toList();
     return new Servers.Health(
@@ -93,15 +107,30 @@ public final class HealthMonitor implements Servers.HealthSource {
         bad.stream().map(result -> result.check() + ": " + result.detail()).toList());
   }
 
-  private List<CheckResult> run(Predicate<Check> selected, Duration maxAge, Duration timeout) {
+  private List<CheckResult> run(
+      Predicate<List<String>> selected, Duration maxAge, Duration timeout) {
     List<Probe.Reading<Result>> readings =
         checks.values().stream()
-            .filter(selected)
+            .filter(check -> selected.test(check.tags()))
             .map(check -> check.probe().read(maxAge))
-            .sorted(Comparator.comparing(Probe.Reading::name))
             .toList();
     Deadline deadline = Deadline.after(timeout);
-    return readings.stream().flatMap(reading -> findings(reading, deadline).stream()).toList();
+    Set<String> running = readings.stream().map(Probe.Reading::name).collect(Collectors.toSet());
+    List<CheckResult> results = new ArrayList<>();
+    for (DeclaredCheck check : declared()) {
+      if (selected.test(check.tags()) && !running.contains(check.name())) {
+        results.add(check.notRunning());
+      }
+    }
+    readings.forEach(reading -> results.addAll(findings(reading, deadline)));
+    results.sort(Comparator.comparing(CheckResult::check));
+    return results;
+  }
+
+  private Set<DeclaredCheck> declared() {
+    Set<DeclaredCheck> declared = new HashSet<>(builtIn);
+    declared.addAll(DeclaredCheck.among(components.getComponentDescriptionDTOs()));
+    return declared;
   }
 
   private static List<CheckResult> findings(Probe.Reading<Result> reading, Deadline deadline) {

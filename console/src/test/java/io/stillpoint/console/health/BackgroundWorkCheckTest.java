@@ -34,8 +34,8 @@ class BackgroundWorkCheckTest {
             List.of(),
             drops,
             "");
-    assertTrue(ServerChecks.checkBackgroundWork(status, DUE.plusSeconds(59)).isOk());
-    Result result = ServerChecks.checkBackgroundWork(status, DUE.plusSeconds(61));
+    assertTrue(BackgroundWorkCheck.check(status, DUE.plusSeconds(59)).isOk());
+    Result result = BackgroundWorkCheck.check(status, DUE.plusSeconds(61));
     assertEquals(Result.Status.WARN, result.getStatus());
     assertTrue(result.toString().contains(text), result.toString());
   }

@@ -18,10 +18,10 @@ class ServersCheckTest {
   @Test
   void warnsOfSilentServerForOneHour() {
     List<Summary> others = List.of(server("a1", "WARNING"), server("b2", "UNREACHABLE"));
-    Result result = ServerChecks.checkServers(others, CONTACT.plusSeconds(3599));
+    Result result = ServersCheck.check(others, CONTACT.plusSeconds(3599));
     assertEquals(Result.Status.WARN, result.getStatus());
     assertTrue(result.iterator().next().getMessage().endsWith(": b2 on host"), result::toString);
-    assertTrue(ServerChecks.checkServers(others, CONTACT.plusSeconds(3601)).isOk());
+    assertTrue(ServersCheck.check(others, CONTACT.plusSeconds(3601)).isOk());
   }
 
   private static Summary server(String id, String health) {

@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
@@ -127,6 +129,35 @@ class HealthIT {
       awaitCheck(server, "endpoint", "OK", "http://");
       awaitCheck(server, "admin listener", "OK", "http://");
     }
+  }
+
+  @Test
+  void reportsChecksOfAFeatureThatHasStoppedAndServesNoRequests() {
+    String component = "io.stillpoint.backup.BackupService";
+    setEnabled(component, false);
+    try {
+      awaitCheck(server, "backups", "FAILED", "cannot run");
+      awaitCheck(server, "engine", "FAILED", "not running");
+      assertEquals(503, assertThrows(DynamoDbException.class, sdk::listTables).statusCode());
+    } finally {
+      setEnabled(component, true);
+    }
+    awaitCheck(server, "backups", "(OK|WARNING)", "");
+    awaitCheck(server, "engine", "OK", "Running");
+  }
+
+  private static void setEnabled(String component, boolean enabled) {
+    ServiceHandle runtime =
+        ServiceHandle.of(
+            server.context(), "org.osgi.service.component.runtime.ServiceComponentRuntime");
+    Bundle engine =
+        Stream.of(server.context().getBundles())
+            .filter(bundle -> "io.stillpoint.engine".equals(bundle.getSymbolicName()))
+            .findAny()
+            .orElseThrow();
+    runtime.call(
+        enabled ? "enableComponent" : "disableComponent",
+        runtime.call("getComponentDescriptionDTO", engine, component));
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
 import io.stillpoint.backup.admin.Backups;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
@@ -24,28 +23,39 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Reports full and read-only disks under every place that the server writes: the data folder, the
  * files of embedded databases, and local backup folders. Thread-safe.
  */
-final class DiskChecks implements MetricSource {
+@Component(property = {"hc.name=disk space", "hc.tags=" + HealthMonitor.LOGGED})
+public final class DiskSpaceCheck implements HealthCheck, MetricSource {
   /** A disk is nearly full below this much, or below a tenth of its size if that is less. */
   private static final long LOW_BYTES = 1L << 30;
 
   /** Too little for the next write of a database, even if a single byte still fits. */
   private static final long FULL_BYTES = 1L << 20;
 
-  private final Shell shell;
+  /** Optional, because the other disks matter also while the engine is stopped. */
+  @Reference volatile Optional<Backups> backups;
 
-  DiskChecks(Shell shell) {
-    this.shell = shell;
+  private final BundleContext context;
+
+  @Activate
+  public DiskSpaceCheck(BundleContext context) {
+    this.context = context;
   }
 
   /**
@@ -59,22 +69,21 @@ final class DiskChecks implements MetricSource {
 
   private Set<Path> paths() {
     Set<Path> paths = new LinkedHashSet<>();
-    String data = shell.context().getProperty("stillpoint.data");
+    String data = context.getProperty("stillpoint.data");
     if (data != null) {
       // A subfolder may be a link or a mount point.
       List.of("", "log", "cache").forEach(folder -> paths.add(Path.of(data, folder)));
     }
     try {
       String key = InstanceSettings.PATH_PROPERTY;
-      ServiceReference<?>[] services =
-          shell.context().getAllServiceReferences(null, "(" + key + "=*)");
+      ServiceReference<?>[] services = context.getAllServiceReferences(null, "(" + key + "=*)");
       for (int i = 0; services != null && i < services.length; i++) {
         paths.add(Path.of(services[i].getProperty(key).toString()));
       }
     } catch (InvalidSyntaxException e) {
       throw new IllegalStateException(e);
     }
-    shell.findService(Backups.class).ifPresent(backups -> paths.addAll(backups.folders()));
+    backups.ifPresent(service -> paths.addAll(service.folders()));
     return paths;
   }
 
@@ -114,7 +123,8 @@ final class DiskChecks implements MetricSource {
     }
   }
 
-  Result check() {
+  @Override
+  public Result execute() {
     ResultLog log = new ResultLog();
     Set<FileStore> listed = new HashSet<>();
     for (Path path : paths()) {

@@ -4,7 +4,6 @@ import static org.apache.felix.hc.api.Result.Status.CRITICAL;
 import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
@@ -16,77 +15,30 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
+import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
-import org.osgi.framework.ServiceReference;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
 
-/** Reports the connections and TLS certificates of both listeners. Thread-safe. */
-final class ListenerChecks implements MetricSource {
-  /** The HTTP bundle's service, referenced by name to avoid a dependency on that bundle. */
-  static final String ENDPOINT_SERVICE = "io.stillpoint.http.Endpoint";
-
-  private static final Map<String, String> SERVICES =
-      Map.of("endpoint", ENDPOINT_SERVICE, "admin", "io.stillpoint.console.web.AdminListener");
-
+/** Reports the TLS certificates of both listeners, and warns before one expires. */
+@Component(property = {"hc.name=certificates", "hc.tags=" + HealthMonitor.LOGGED})
+public final class CertificatesCheck implements HealthCheck, MetricSource {
   /** Less than the 30 days at which ACME clients renew a 90-day certificate. */
   private static final Duration RENEWAL_PERIOD = Duration.ofDays(14);
 
-  private static final double NEARLY_FULL = 0.9;
+  private final BundleContext context;
 
-  private final Shell shell;
-
-  ListenerChecks(Shell shell) {
-    this.shell = shell;
+  @Activate
+  public CertificatesCheck(BundleContext context) {
+    this.context = context;
   }
 
-  /** Returns the running listeners by name. Other checks report those that are not running. */
-  private Map<String, ListenerStatus> listeners() {
-    Map<String, ListenerStatus> running = new TreeMap<>();
-    SERVICES.forEach(
-        (name, type) -> {
-          ServiceReference<?> reference = shell.context().getServiceReference(type);
-          if (reference != null
-              && shell.context().getService(reference) instanceof Supplier<?> listener) {
-            try {
-              if (listener.get() instanceof Map<?, ?> values && !values.isEmpty()) {
-                running.put(name, ListenerStatus.fromMap(values));
-              }
-            } finally {
-              shell.context().ungetService(reference);
-            }
-          }
-        });
-    return running;
-  }
-
-  Result checkConnections() {
+  @Override
+  public Result execute() {
     ResultLog log = new ResultLog();
-    listeners()
-        .forEach(
-            (name, status) -> {
-              String detail =
-                  "%s: %s of %s in use"
-                      .formatted(
-                          name, Formats.count(status.connections()), Formats.count(status.limit()));
-              log.add(
-                  status.connections() < NEARLY_FULL * status.limit()
-                      ? new ResultLog.Entry(OK, detail)
-                      : new ResultLog.Entry(
-                          WARN,
-                          detail
-                              + ". At the limit, idle clients are evicted or new ones rejected. Look for a client that leaks connections"
-                              + (name.equals("admin")
-                                  ? "."
-                                  : ", or raise maxConnections and the limit on open files.")));
-            });
-    return log.iterator().hasNext() ? new Result(log) : new Result(OK, "No listener is running");
-  }
-
-  Result checkCertificates() {
-    ResultLog log = new ResultLog();
-    listeners()
+    Listeners.running(context)
         .forEach(
             (name, status) -> {
               if (!status.certificates().isEmpty()) {
@@ -145,32 +97,11 @@ final class ListenerChecks implements MetricSource {
   @Override
   public List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
-    listeners()
+    Listeners.running(context)
         .forEach(
             (name, status) -> {
-              Map<String, String> labels = Map.of("listener", name);
-              metrics.add(
-                  new Metric("connections_open", "Open connections", labels, status.connections()));
-              metrics.add(
-                  new Metric("connections_limit", "Maximum connections", labels, status.limit()));
-              metrics.add(
-                  new Metric(
-                      "connections_rejected_total",
-                      "Connections rejected for overload",
-                      labels,
-                      (double) status.rejected()));
-              status
-                  .evictions()
-                  .forEach(
-                      (reason, count) ->
-                          metrics.add(
-                              new Metric(
-                                  "evictions_total",
-                                  "Clients evicted to stay within a limit",
-                                  Map.of("listener", name, "reason", reason),
-                                  count.doubleValue())));
               if (!status.certificates().isEmpty()) {
-                addTls(metrics, labels, status);
+                addTls(metrics, Map.of("listener", name), status);
               }
             });
     return metrics;

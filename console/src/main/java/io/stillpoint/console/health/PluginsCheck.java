@@ -1,0 +1,34 @@
+package io.stillpoint.console.health;
+
+import static org.apache.felix.hc.api.Result.Status.OK;
+import static org.apache.felix.hc.api.Result.Status.WARN;
+
+import io.stillpoint.plugins.Plugins;
+import io.stillpoint.plugins.RejectedFile;
+import java.util.List;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.apache.felix.hc.api.ResultLog;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Warns of a rejected file, which is harmless now but prevents the next server start. */
+@Component(property = "hc.name=plugins")
+public final class PluginsCheck implements HealthCheck {
+  private final Plugins plugins;
+
+  @Activate
+  public PluginsCheck(@Reference Plugins plugins) {
+    this.plugins = plugins;
+  }
+
+  @Override
+  public Result execute() {
+    List<RejectedFile> rejected = plugins.rejectedFiles();
+    ResultLog log = new ResultLog();
+    rejected.forEach(
+        file -> log.add(new ResultLog.Entry(WARN, "deploy/" + file.name() + ": " + file.reason())));
+    return rejected.isEmpty() ? new Result(OK, "No rejected files in deploy/") : new Result(log);
+  }
+}

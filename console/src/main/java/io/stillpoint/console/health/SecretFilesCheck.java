@@ -1,0 +1,73 @@
+package io.stillpoint.console.health;
+
+import static org.apache.felix.hc.api.Result.Status.OK;
+import static org.apache.felix.hc.api.Result.Status.WARN;
+
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.support.config.SecretReference;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Dictionary;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.apache.felix.hc.api.ResultLog;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Warns of a secret file that cannot be read. Open connections outlive a password file, so its loss
+ * would otherwise show only when they are replaced.
+ */
+@Component(property = {"hc.name=secret files", "hc.tags=" + HealthMonitor.LOGGED})
+public final class SecretFilesCheck implements HealthCheck {
+  /** The key under which a configuration has the URI of its file. */
+  private static final String FILE_KEY = "felix.fileinstall.filename";
+
+  private final ConfigurationAdmin admin;
+
+  @Activate
+  public SecretFilesCheck(@Reference ConfigurationAdmin admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public Result execute() {
+    Configuration[] configurations;
+    try {
+      configurations = admin.listConfigurations("(" + FILE_KEY + "=*)");
+    } catch (IOException | InvalidSyntaxException e) {
+      throw new IllegalStateException(e);
+    }
+    ResultLog log = new ResultLog();
+    int files = 0;
+    for (int i = 0; configurations != null && i < configurations.length; i++) {
+      Dictionary<String, Object> values = configurations[i].getProperties();
+      for (String key : Collections.list(values.keys())) {
+        if (!key.startsWith("felix.")
+            && values.get(key) instanceof String text
+            && text.matches("file:.+")) {
+          files++;
+          try {
+            String unused = SecretReference.parse(key, text).resolve();
+          } catch (IOException e) {
+            log.add(
+                new ResultLog.Entry(
+                    WARN,
+                    "%s in etc/%s: %s. Restore it; new connections and the next start need it."
+                        .formatted(
+                            key,
+                            values.get(FILE_KEY).toString().replaceFirst(".*/", ""),
+                            e.getMessage())));
+          }
+        }
+      }
+    }
+    return log.iterator().hasNext()
+        ? new Result(log)
+        : new Result(OK, Formats.count(files, "file") + " readable");
+  }
+}
