@@ -1,4 +1,4 @@
-package io.stillpoint.engine.mutant;
+package io.stillpoint.backup.mutant;
 
 import io.stillpoint.tck.mutant.Mutant;
 import java.util.List;

@@ -1,0 +1,57 @@
+package io.stillpoint.backup.mutant;
+
+import io.stillpoint.tck.mutant.Mutant;
+import java.util.List;
+
+/**
+ * Mutants that lose or repeat changes in archives, or in the streams of deleted and restored
+ * tables.
+ */
+final class ArchiveMutants {
+  private static final String ARCHIVE = "io.stillpoint.backup.continuous.ArchiverTest#";
+
+  private ArchiveMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutant.ofEngine(
+                "claims a time that is not archived",
+                ARCHIVE + "claimsOnlyWhatStoreHoldsAndLosesNothingInOutage",
+                "DDB-6/latest")
+            .edit(
+                "backup/continuous/ArchivePass.java",
+                "latest = record.time();",
+                "latest = WriteTimes.of(Instant.now());"),
+        Mutant.ofEngine(
+                "drops a table before its stream is saved",
+                "io.stillpoint.backup.DeletedStreamTest#staysReadableDuringDeletionAndAcrossRestart",
+                "DDB-6/deleted-stream")
+            .edit(
+                "table/lifecycle/TableDeletion.java",
+                "streams.save(sealed, slice, deadline)",
+                "true"),
+        Mutant.ofEngine(
+                "continues an archive after a database restore",
+                ARCHIVE + "startsAnotherArchiveAfterDatabaseIsRestored",
+                "DDB-6/fork")
+            .edit(
+                "backup/continuous/Archiver.java",
+                "published.version() <= archive.version()",
+                "true"),
+        Mutant.ofEngine(
+                "reuses sequence numbers after a rollback",
+                "io.stillpoint.backup.StreamResumeTest#neverReusesNumbersOrSkipsWritesAfterRollback",
+                "DDB-6/reused")
+            .edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE"),
+        Mutant.ofEngine(
+                "restores superseded versions",
+                ARCHIVE + "keepsRecoveryPeriodAndDeletesOlderFiles",
+                "DDB-6/restored")
+            .edit("backup/continuous/LatestVersions.java", "live.clear(superseded);", ""),
+        Mutant.ofEngine(
+                "logs a record that is revived after trimming",
+                ARCHIVE + "ignoresRecordsRevivedAfterLogIsTrimmed",
+                "DDB-6/restored")
+            .edit("changelog/Sequencer.java", "Math.min(horizon, head.mark())", "horizon"));
+  }
+}
