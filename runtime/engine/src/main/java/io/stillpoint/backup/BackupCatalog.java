@@ -11,8 +11,6 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,10 +67,7 @@ public final class BackupCatalog {
   }
 
   void add(String location, BackupInfo info) {
-    metadata.add(
-        COLLECTION,
-        key(location, info.folder()),
-        info.write(new JsonWriter().object()).endObject().toBytes());
+    metadata.add(COLLECTION, key(location, info.folder()), BackupInfo.CODEC.encode(info));
   }
 
   void remove(String location, String folder) {
@@ -93,7 +88,7 @@ public final class BackupCatalog {
         (key, known) ->
             known != null && known.revision() == row.revision()
                 ? known
-                : new Decoded(key, row.revision(), BackupInfo.read(JsonFields.parse(row.value()))));
+                : new Decoded(key, row.revision(), BackupInfo.CODEC.decode(row.value())));
   }
 
   /** Returns the backups of all accounts, oldest first. */

@@ -8,8 +8,6 @@ import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,13 +30,13 @@ public record Verifications(NameRegistry registry) {
   }
 
   private static Verification decode(VersionedRow row) {
-    return Verification.read(JsonFields.parse(row.value()));
+    return Verification.CODEC.decode(row.value());
   }
 
   void put(Verification result) {
     Metadata metadata = new Metadata(registry);
     String key = key(result.table(), result.archive());
-    Bytes value = result.write(new JsonWriter()).toBytes();
+    Bytes value = Verification.CODEC.encode(result);
     metadata
         .get(COLLECTION, key)
         .ifPresentOrElse(

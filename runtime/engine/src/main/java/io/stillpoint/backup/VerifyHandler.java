@@ -1,5 +1,9 @@
 package io.stillpoint.backup;
 
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
@@ -14,12 +18,11 @@ import io.stillpoint.backup.verify.TableCheck;
 import io.stillpoint.backup.verify.Verification;
 import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -43,6 +46,19 @@ final class VerifyHandler extends BackupJobHandler {
   private long steps;
   private Countdown nextRead;
 
+  /** The fields of the handler that another server needs to continue the job. */
+  record Progress(String position, long steps, long scanOrderSince, Verification result) {
+    static final RecordCodec<Progress> CODEC =
+        RecordCodec.json(
+            "verification checkpoint",
+            fields ->
+                new Progress(
+                    fields.required("position", TEXT, Progress::position),
+                    fields.required("steps", LONG, Progress::steps),
+                    fields.required("scanOrderSince", LONG, Progress::scanOrderSince),
+                    fields.required("result", objectOf(Verification.LAYOUT), Progress::result)));
+  }
+
   VerifyHandler(
       BackupContext context,
       ExecutorService helpers,
@@ -58,21 +74,17 @@ final class VerifyHandler extends BackupJobHandler {
     nextRead = context.backends().clock().after(Duration.ZERO);
     result = Verification.start(job.table().id(), false, context.now());
     if (!checkpoint.isEmpty()) {
-      JsonFields in = JsonFields.parse(checkpoint);
-      result = Verification.read(in.child("result"));
-      position = in.text("position");
-      scanOrderSince = in.number("scanOrderSince");
-      steps = position.isEmpty() ? 0 : in.number("steps");
+      Progress saved = Progress.CODEC.decode(checkpoint);
+      result = saved.result();
+      position = saved.position();
+      scanOrderSince = saved.scanOrderSince();
+      steps = position.isEmpty() ? 0 : saved.steps();
     }
   }
 
   @Override
   Bytes position() {
-    JsonWriter out = new JsonWriter().object().member("position", position).member("steps", steps);
-    return result
-        .write(out.member("scanOrderSince", scanOrderSince).name("result"))
-        .endObject()
-        .toBytes();
+    return Progress.CODEC.encode(new Progress(position, steps, scanOrderSince, result));
   }
 
   @Override

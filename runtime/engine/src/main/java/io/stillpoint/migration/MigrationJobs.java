@@ -1,6 +1,8 @@
 package io.stillpoint.migration;
 
-import io.stillpoint.api.bytes.Bytes;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
@@ -11,6 +13,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
@@ -51,9 +54,18 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
 
   /** The table that a job works on. */
   record Target(String account, String name, TableId id) {
+    static final RecordCodec<Target> CODEC =
+        RecordCodec.positional(
+            "migration job",
+            "/",
+            fields ->
+                new Target(
+                    fields.required("account", TEXT, Target::account),
+                    fields.required("name", TEXT, Target::name),
+                    fields.required("id", TABLE_ID, Target::id)));
+
     static Target of(Job job) {
-      String[] parts = job.payload().utf8().split("/", 3);
-      return new Target(parts[0], parts[1], TableId.of(parts[2]));
+      return CODEC.decode(job.payload());
     }
 
     Optional<LocatedTable> locate(MigrationContext context) {
@@ -93,12 +105,11 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
   }
 
   private void submit(TableDefinition table) {
+    Target target = new Target(table.account(), table.name(), table.id());
     try {
       // An orphan would get a new job in each of the poller's passes.
-      if (new Target(table.account(), table.name(), table.id()).locate(context).isPresent()) {
-        runner.submit(
-            "migration/" + table.id(),
-            Bytes.utf8(table.account() + "/" + table.name() + "/" + table.id()));
+      if (target.locate(context).isPresent()) {
+        runner.submit("migration/" + table.id(), Target.CODEC.encode(target));
       }
     } catch (StorageException | ServiceException e) {
       LOG.debug("The poller's next pass will submit the migration of '{}'", table.name(), e);

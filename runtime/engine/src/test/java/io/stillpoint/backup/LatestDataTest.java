@@ -3,13 +3,13 @@ package io.stillpoint.backup;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.admin.DisasterRecovery.Action;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
-import io.stillpoint.backup.files.ChecksummedJson;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -309,8 +309,11 @@ class LatestDataTest extends DeploymentsFixture {
     for (var archive : server.recovery.archives()) {
       String key = archive.folder() + "archive.json";
       String content = JsonFields.parse(store.get(key).orElseThrow()).text("content");
-      Bytes earlier = Bytes.utf8(content.replaceFirst("\"position\":\\{[^}]*},", ""));
-      store.put(key, ChecksummedJson.write(new JsonWriter(), 1, earlier).toBytes());
+      String earlier = content.replaceFirst(",\"position\":\\{[^}]*}", "");
+      assertNotEquals(content, earlier);
+      JsonWriter manifest = new JsonWriter().object().member("format", 1);
+      manifest.member("sha256", Bytes.utf8(earlier).sha256().hex()).member("content", earlier);
+      store.put(key, manifest.endObject().toBytes());
     }
   }
 

@@ -1,5 +1,7 @@
 package io.stillpoint.backup.config;
 
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
@@ -8,9 +10,13 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +34,6 @@ public final class StoreOwner {
   public static final String COLLECTION = "deployment";
 
   private static final String TOKEN = "token";
-  private static final String TOKEN_FORMAT = "%018d %s";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
   private final NameRegistry registry;
@@ -36,6 +41,33 @@ public final class StoreOwner {
 
   /** Null unless the last check has passed. */
   private volatile @Nullable Countdown recheck;
+
+  /**
+   * The proof of ownership, which the metadata store and the backup store both hold.
+   *
+   * @param number increases with each renewal
+   * @param nonce random, which tells apart the tokens that two copies made under one number
+   */
+  record Token(long number, String nonce) {
+    /** Precedes all real tokens. */
+    private static final Token NONE = new Token(0, "");
+
+    private static final FieldType<Long> PADDED_NUMBER =
+        TEXT.as("a number", Long::valueOf, number -> String.format(Locale.ROOT, "%018d", number));
+
+    static final RecordCodec<Token> CODEC =
+        RecordCodec.positional(
+            "owner token",
+            " ",
+            fields ->
+                new Token(
+                    fields.required("number", PADDED_NUMBER, Token::number),
+                    fields.required("nonce", TEXT, Token::nonce)));
+
+    private static Token of(@Nullable VersionedRow row) {
+      return row == null ? NONE : CODEC.decode(row.value());
+    }
+  }
 
   public StoreOwner(NameRegistry registry) {
     this.registry = registry;
@@ -79,8 +111,8 @@ public final class StoreOwner {
   /** Replaces the token, which excludes all copies made so far. Fails as {@link #require} does. */
   public void renew(BackupStore store, String deployment) {
     VersionedRow row = verifiedToken(store, deployment).orElse(null);
-    long number = row == null ? 1 : numberOf(row.value().utf8()) + 1;
-    Bytes next = Bytes.utf8(TOKEN_FORMAT.formatted(number, UUID.randomUUID()));
+    Bytes next =
+        Token.CODEC.encode(new Token(Token.of(row).number() + 1, UUID.randomUUID().toString()));
     try {
       metadata.call(
           (rows, deadline) ->
@@ -95,10 +127,10 @@ public final class StoreOwner {
 
   private Optional<VersionedRow> verifiedToken(BackupStore store, String deployment) {
     // The file first: the row is then at least as new, unless another copy wrote the file.
-    String stored = read(store, fileOf(deployment));
+    Token stored = read(store, fileOf(deployment));
     Optional<VersionedRow> row = metadata.get(COLLECTION, TOKEN);
-    String own = row.map(found -> found.value().utf8()).orElse("");
-    if (!stored.isEmpty() && !stored.equals(own) && numberOf(stored) >= numberOf(own)) {
+    Token own = Token.of(row.orElse(null));
+    if (!stored.equals(Token.NONE) && !stored.equals(own) && stored.number() >= own.number()) {
       recheck = null;
       throw new BackupException(
           ("Backups and archives have stopped: the home instance was restored, or another copy of"
@@ -111,20 +143,18 @@ public final class StoreOwner {
     return row;
   }
 
-  /** Returns an empty string if the file is absent or damaged. */
-  private static String read(BackupStore store, String file) {
+  /** Returns {@link Token#NONE} if the file is absent or damaged. */
+  private static Token read(BackupStore store, String file) {
     try {
-      return store.get(file).map(Bytes::utf8).filter(text -> text.matches("\\d{18} .+")).orElse("");
+      return store.get(file).map(Token.CODEC::decode).orElse(Token.NONE);
+    } catch (UnreadableRecordException e) {
+      return Token.NONE;
     } catch (BackupException e) {
       if (e.isRetryable()) {
         throw e;
       }
-      return "";
+      return Token.NONE;
     }
-  }
-
-  private static long numberOf(String token) {
-    return token.isEmpty() ? 0 : Long.parseLong(token.substring(0, token.indexOf(' ')));
   }
 
   private static String fileOf(String deployment) {

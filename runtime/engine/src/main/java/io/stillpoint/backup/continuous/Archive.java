@@ -1,17 +1,23 @@
 package io.stillpoint.backup.continuous;
 
-import io.stillpoint.api.bytes.Bytes;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
 import io.stillpoint.backup.files.BackupInfo;
-import io.stillpoint.backup.files.ChecksummedJson;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -45,6 +51,23 @@ record Archive(
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
   private static final int FORMAT = 1;
+
+  private static final Layout<Archive> LAYOUT =
+      fields ->
+          new Archive(
+              fields.required("id", TEXT, Archive::id),
+              fields.required("version", LONG, Archive::version),
+              fields.required("table", TABLE_DEFINITION, Archive::table),
+              fields.required("latest", ISO_TIME, Archive::latest),
+              fields.required("generations", listOf(objectOf(Cycle.LAYOUT)), Archive::cycles),
+              fields.optional("position", objectOf(Position.LAYOUT), Archive::position),
+              fields.inline(ClockFaults.LAYOUT, Archive::clockFaults));
+
+  static final RecordCodec<Archive> CODEC =
+      RecordCodec.checksummed("archive manifest", FORMAT, LAYOUT);
+
+  /** Stores the manifest within another record, in the same form as in its file. */
+  static final FieldType<Archive> NESTED = FieldType.checksummed(FORMAT, LAYOUT);
 
   /** How long files outlive the recovery period, so that a running restore can finish. */
   private static final Duration GRACE = Duration.ofDays(1);
@@ -136,7 +159,7 @@ record Archive(
   }
 
   void publish(BackupStore store) {
-    store.put(folder() + MANIFEST, write(new JsonWriter()).toBytes());
+    store.put(folder() + MANIFEST, CODEC.encode(this));
   }
 
   /**
@@ -145,42 +168,16 @@ record Archive(
    * @throws BackupException if it is damaged, belongs elsewhere or has an unknown format
    */
   static Optional<Archive> load(BackupStore store, String folder) {
+    String prefix = "Cannot read " + folder + MANIFEST + ": ";
+    Optional<Archive> archive;
     try {
-      Optional<Archive> archive =
-          store.get(folder + MANIFEST).map(JsonFields::parse).map(Archive::read);
-      if (archive.isPresent() && !archive.get().folder().equals(folder)) {
-        throw new IllegalArgumentException("it belongs to another folder");
-      }
-      return archive;
-    } catch (IllegalArgumentException e) {
-      throw new BackupException(
-          "Cannot read " + folder + MANIFEST + ": " + e.getMessage(), false, e);
+      archive = store.get(folder + MANIFEST).map(CODEC::decode);
+    } catch (UnreadableRecordException e) {
+      throw new BackupException(prefix + e.reason(), false, e);
     }
-  }
-
-  JsonWriter write(JsonWriter out) {
-    JsonWriter body = new JsonWriter().object().member("id", id).member("version", version);
-    if (position != null) {
-      position.write(body);
+    if (archive.isPresent() && !archive.get().folder().equals(folder)) {
+      throw new BackupException(prefix + "it belongs to another folder", false, null);
     }
-    clockFaults.write(body);
-    body.member("table", TableDocument.encode(table).utf8())
-        .member("latest", latest.toString())
-        .name("generations")
-        .array();
-    cycles.forEach(cycle -> cycle.write(body));
-    return ChecksummedJson.write(out, FORMAT, body.endArray().endObject().toBytes());
-  }
-
-  static Archive read(JsonFields envelope) {
-    JsonFields in = ChecksummedJson.read(envelope, FORMAT);
-    return new Archive(
-        in.text("id"),
-        in.number("version"),
-        TableDocument.decode(Bytes.utf8(in.text("table"))),
-        in.time("latest"),
-        in.children("generations").stream().map(Cycle::read).toList(),
-        Position.read(in),
-        ClockFaults.read(in));
+    return archive;
   }
 }

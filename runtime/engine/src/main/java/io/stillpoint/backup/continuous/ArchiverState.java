@@ -1,10 +1,11 @@
 package io.stillpoint.backup.continuous;
 
+import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
-import java.util.HexFormat;
+import io.stillpoint.engine.codec.RecordCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,19 +17,22 @@ import org.jspecify.annotations.Nullable;
  * @param cursor where the base copy resumes, or null for the beginning
  */
 record ArchiverState(Archive archive, String store, String server, @Nullable EntryKey cursor) {
+
+  private static final RecordCodec<ArchiverState> CODEC =
+      RecordCodec.json(
+          "archiver state",
+          fields ->
+              new ArchiverState(
+                  fields.required("archive", Archive.NESTED, ArchiverState::archive),
+                  fields.required("store", TEXT, ArchiverState::store),
+                  fields.required("server", TEXT, ArchiverState::server),
+                  fields.emptyIfNull("cursor", HEX_KEY, ArchiverState::cursor)));
+
   Bytes encode() {
-    JsonWriter out = new JsonWriter().object().member("store", store).member("server", server);
-    out.member("cursor", cursor == null ? "" : cursor.joined().hex());
-    return archive.write(out.name("archive")).endObject().toBytes();
+    return CODEC.encode(this);
   }
 
   static ArchiverState decode(Bytes json) {
-    JsonFields in = JsonFields.parse(json);
-    Bytes cursor = Bytes.wrap(HexFormat.of().parseHex(in.text("cursor")));
-    return new ArchiverState(
-        Archive.read(in.child("archive")),
-        in.text("store"),
-        in.text("server"),
-        cursor.isEmpty() ? null : EntryKey.split(cursor));
+    return CODEC.decode(json);
   }
 }

@@ -1,7 +1,11 @@
 package io.stillpoint.backup.continuous;
 
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,8 +33,22 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
   /** How much shorter than a clock's error its leap may appear. */
   private static final Duration LEAP_SLACK = Duration.ofSeconds(1);
 
+  private static final FieldType<List<Period>> PERIODS = listOf(objectOf(Period.LAYOUT));
+
+  static final Layout<ClockFaults> LAYOUT =
+      fields ->
+          new ClockFaults(
+              fields.withDefault("clockFaults", PERIODS, ClockFaults::faults, List.of()),
+              fields.withDefault("clockLeaps", PERIODS, ClockFaults::leaps, List.of()));
+
   /** The times from {@code from}, inclusive, to {@code to}, exclusive. */
   record Period(Instant from, Instant to) {
+    private static final Layout<Period> LAYOUT =
+        fields ->
+            new Period(
+                fields.required("from", ISO_TIME, Period::from),
+                fields.required("to", ISO_TIME, Period::to));
+
     private Duration length() {
       return Duration.between(from, to);
     }
@@ -90,30 +108,5 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
     }
     kept.add(new Period(from, lead.from().plus(TOLERANCE)));
     return new ClockFaults(List.copyOf(kept), leaps);
-  }
-
-  /** Writes members of the open object. */
-  void write(JsonWriter out) {
-    write(out.name("clockFaults"), faults);
-    write(out.name("clockLeaps"), leaps);
-  }
-
-  private static void write(JsonWriter out, List<Period> periods) {
-    out.array();
-    for (Period period : periods) {
-      out.object().member("from", period.from().toString()).member("to", period.to().toString());
-      out.endObject();
-    }
-    out.endArray();
-  }
-
-  static ClockFaults read(JsonFields in) {
-    return new ClockFaults(read(in, "clockFaults"), read(in, "clockLeaps"));
-  }
-
-  private static List<Period> read(JsonFields in, String name) {
-    return in.object().get(name) == null
-        ? List.of()
-        : in.children(name).stream().map(p -> new Period(p.time("from"), p.time("to"))).toList();
   }
 }

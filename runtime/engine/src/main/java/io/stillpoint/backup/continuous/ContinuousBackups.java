@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.ItemSource;
@@ -238,8 +239,8 @@ public final class ContinuousBackups implements AutoCloseable {
 
   /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
   public ItemSource open(String argument) {
-    String[] timeAndFolder = argument.split(" ", 2);
-    return new PointInTimeSource(stores.store(), timeAndFolder[1], Instant.parse(timeAndFolder[0]));
+    ArchiveTime source = ArchiveTime.CODEC.decode(Bytes.utf8(argument));
+    return new PointInTimeSource(stores.store(), source.folder(), source.time());
   }
 
   /** Returns the state of each table with point-in-time recovery. Does not block. */

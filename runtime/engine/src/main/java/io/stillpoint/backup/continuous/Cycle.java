@@ -1,7 +1,10 @@
 package io.stillpoint.backup.continuous;
 
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
+import io.stillpoint.engine.codec.Layout;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -17,6 +20,16 @@ record Cycle(long started, Instant ready, FileChain base, FileChain log) {
 
   /** A log beyond this length gets a new base early, once it is also longer than its base. */
   private static final long LONG_LOG = 10_000_000;
+
+  static final Layout<Cycle> LAYOUT =
+      fields -> {
+        long started = fields.required("started", LONG, Cycle::started);
+        return new Cycle(
+            started,
+            fields.required("ready", ISO_TIME, Cycle::ready),
+            fields.required("base", objectOf(FileChain.layout(started + "/base/")), Cycle::base),
+            fields.required("log", objectOf(FileChain.layout(started + "/log/")), Cycle::log));
+      };
 
   static Cycle start(Instant now) {
     long started = now.toEpochMilli();
@@ -40,21 +53,5 @@ record Cycle(long started, Instant ready, FileChain base, FileChain log) {
   boolean needsSuccessor(Instant now) {
     boolean old = now.toEpochMilli() - started >= INTERVAL.toMillis();
     return now.isAfter(ready) && log.versions() > (old ? 0 : Math.max(LONG_LOG, base.versions()));
-  }
-
-  void write(JsonWriter out) {
-    out.object().member("started", started).member("ready", ready.toString());
-    base.write(out.name("base"));
-    log.write(out.name("log"));
-    out.endObject();
-  }
-
-  static Cycle read(JsonFields in) {
-    long started = in.number("started");
-    return new Cycle(
-        started,
-        in.time("ready"),
-        FileChain.read(started + "/base/", in.child("base")),
-        FileChain.read(started + "/log/", in.child("log")));
   }
 }

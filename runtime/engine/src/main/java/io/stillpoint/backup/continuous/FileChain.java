@@ -1,9 +1,11 @@
 package io.stillpoint.backup.continuous;
 
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.engine.codec.Layout;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -58,11 +60,12 @@ record FileChain(String name, String last, long versions) {
     return List.copyOf(files);
   }
 
-  void write(JsonWriter out) {
-    out.object().member("last", last).member("versions", versions).endObject();
-  }
-
-  static FileChain read(String name, JsonFields in) {
-    return new FileChain(name, in.text("last"), in.number("versions"));
+  /** Returns the layout of a chain, whose name is not stored. */
+  static Layout<FileChain> layout(String name) {
+    return fields ->
+        new FileChain(
+            name,
+            fields.required("last", TEXT, FileChain::last),
+            fields.required("versions", LONG, FileChain::versions));
   }
 }

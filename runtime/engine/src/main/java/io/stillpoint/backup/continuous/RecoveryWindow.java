@@ -17,6 +17,6 @@ public record RecoveryWindow(
 
   /** Returns the SOURCE parameter of a job that reads the table as of a time in this window. */
   public String source(Instant time) {
-    return time + " " + folder;
+    return ArchiveTime.CODEC.encode(new ArchiveTime(time, folder)).utf8();
   }
 }

@@ -1,10 +1,16 @@
 package io.stillpoint.backup.files;
 
-import io.stillpoint.api.bytes.Bytes;
+import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -36,6 +42,22 @@ public record BackupInfo(
   /** How long a system backup is kept (Developer Guide, "Delete a table with PITR enabled"). */
   public static final Duration SYSTEM_RETENTION = Duration.ofDays(35);
 
+  static final Layout<BackupInfo> LAYOUT =
+      fields ->
+          new BackupInfo(
+              fields.required("arn", TEXT, BackupInfo::arn),
+              fields.required("name", TEXT, BackupInfo::name),
+              fields.required("schedule", TEXT, BackupInfo::schedule),
+              fields.required("created", ISO_TIME, BackupInfo::created),
+              fields.required("table", TABLE_DEFINITION, BackupInfo::table),
+              fields.inline(Origin.LAYOUT, BackupInfo::requireOrigin),
+              fields.required("items", LONG, BackupInfo::items),
+              fields.required("bytes", LONG, BackupInfo::bytes));
+
+  /** Stores a complete backup in the catalog. */
+  public static final RecordCodec<BackupInfo> CODEC =
+      RecordCodec.json("backup description", LAYOUT);
+
   /** How the items relate to each other in time. The constant names are stored. */
   public enum Consistency {
     /** All items are as of one instant. */
@@ -58,7 +80,17 @@ public record BackupInfo(
       String marker,
       boolean keyOrdered,
       Instant time,
-      @Nullable Position position) {}
+      @Nullable Position position) {
+    private static final Layout<Origin> LAYOUT =
+        fields ->
+            new Origin(
+                fields.required("backend", TEXT, Origin::backend),
+                fields.required("consistency", enumOf(Consistency.class), Origin::consistency),
+                fields.required("marker", TEXT, Origin::marker),
+                fields.required("keyOrdered", BOOLEAN, Origin::keyOrdered),
+                fields.required("time", ISO_TIME, Origin::time),
+                fields.optional("position", objectOf(Position.LAYOUT), Origin::position));
+  }
 
   public String id() {
     return arn.substring(arn.lastIndexOf('/') + 1);
@@ -87,46 +119,6 @@ public record BackupInfo(
 
   public static String folder(String account, String table, String id) {
     return ROOT + account + "/" + table + "/" + id + "/";
-  }
-
-  /** Writes the members into an open JSON object. */
-  public JsonWriter write(JsonWriter out) {
-    Origin origin = requireOrigin();
-    if (origin.position() != null) {
-      origin.position().write(out);
-    }
-    return out.member("arn", arn)
-        .member("name", name)
-        .member("schedule", schedule)
-        .member("created", created.toString())
-        .member("backend", origin.backend())
-        .member("consistency", origin.consistency().name())
-        .member("marker", origin.marker())
-        .member("keyOrdered", origin.keyOrdered())
-        .member("time", origin.time().toString())
-        .member("items", items)
-        .member("bytes", bytes)
-        .member("table", TableDocument.encode(table).utf8());
-  }
-
-  public static BackupInfo read(JsonFields in) {
-    Origin origin =
-        new Origin(
-            in.text("backend"),
-            Consistency.valueOf(in.text("consistency")),
-            in.text("marker"),
-            in.flag("keyOrdered"),
-            in.time("time"),
-            Position.read(in));
-    return new BackupInfo(
-        in.text("arn"),
-        in.text("name"),
-        in.text("schedule"),
-        in.time("created"),
-        TableDocument.decode(Bytes.utf8(in.text("table"))),
-        origin,
-        in.number("items"),
-        in.number("bytes"));
   }
 
   /** Returns the origin of a backup that is known to be complete. */

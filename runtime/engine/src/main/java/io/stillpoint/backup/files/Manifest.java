@@ -1,10 +1,17 @@
 package io.stillpoint.backup.files;
 
+import static io.stillpoint.engine.codec.FieldType.INT;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,13 +24,34 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
   private static final int VERSION = 1;
   private static final int TRAILER_BYTES = trailer(Bytes.EMPTY).length();
 
+  private static final Layout<Integer> HEADER = fields -> fields.format("formatVersion", VERSION);
+
+  private static final RecordCodec<Manifest> CODEC =
+      RecordCodec.json(
+          "backup manifest",
+          fields -> {
+            fields.inline(HEADER, manifest -> VERSION);
+            return new Manifest(
+                fields.inline(BackupInfo.LAYOUT, Manifest::info),
+                fields.required("files", listOf(objectOf(DataFile.LAYOUT)), Manifest::files));
+          });
+
   /**
    * Describes one gzip file of JSON lines. The checksums are hexadecimal and cover the compressed
    * bytes.
    *
    * @param path relative to the manifest's folder
    */
-  public record DataFile(String path, long items, int size, String sha256, String md5) {}
+  public record DataFile(String path, long items, int size, String sha256, String md5) {
+    private static final Layout<DataFile> LAYOUT =
+        fields ->
+            new DataFile(
+                fields.required("path", TEXT, DataFile::path),
+                fields.required("items", LONG, DataFile::items),
+                fields.required("size", INT, DataFile::size),
+                fields.required("sha256", TEXT, DataFile::sha256),
+                fields.required("md5", TEXT, DataFile::md5));
+  }
 
   public Manifest {
     files = List.copyOf(files);
@@ -31,20 +59,9 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
 
   /** Encodes a JSON object whose last member is the SHA-256 of all preceding bytes. */
   public Bytes encode() {
-    JsonWriter out =
-        info.write(new JsonWriter().object().member("formatVersion", VERSION))
-            .name("files")
-            .array();
-    for (DataFile file : files) {
-      out.object()
-          .member("path", file.path())
-          .member("items", file.items())
-          .member("size", file.size())
-          .member("sha256", file.sha256())
-          .member("md5", file.md5())
-          .endObject();
-    }
-    Bytes body = out.endArray().toBytes();
+    Bytes object = CODEC.encode(this);
+    // The trailer takes the place of the closing brace.
+    Bytes body = object.slice(0, object.length() - 1);
     return body.concat(trailer(body));
   }
 
@@ -60,38 +77,22 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
   public static Optional<Manifest> read(BackupStore store, String key) {
     try {
       return store.get(key).map(Manifest::decode);
-    } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new BackupException(
-          "The manifest " + key + " cannot be used: " + e.getMessage() + ".", e);
+    } catch (IllegalArgumentException e) {
+      String reason =
+          e instanceof UnreadableRecordException record ? record.reason() : e.getMessage();
+      throw new BackupException("The manifest " + key + " cannot be used: " + reason + ".", e);
     }
   }
 
-  private static Manifest decode(Bytes json) {
-    JsonFields in = JsonFields.parse(json);
-    long version = in.number("formatVersion");
-    if (version != VERSION) {
-      throw new IllegalArgumentException(
-          "it has format version "
-              + version
-              + ", but this server reads version "
-              + VERSION
-              + ". Use a newer Stillpoint");
-    }
+  static Manifest decode(Bytes json) {
     Bytes body = json.slice(0, Math.max(0, json.length() - TRAILER_BYTES));
     if (!json.equals(body.concat(trailer(body)))) {
+      // Report a newer format in preference, because it may have another kind of checksum.
+      RecordCodec.json("backup manifest", HEADER).decode(json);
       throw new IllegalArgumentException("its checksum does not match");
     }
-    return new Manifest(
-        BackupInfo.read(in),
-        in.children("files").stream()
-            .map(
-                file ->
-                    new DataFile(
-                        BackupStore.requireInside(file.text("path")),
-                        file.number("items"),
-                        Math.toIntExact(file.number("size")),
-                        file.text("sha256"),
-                        file.text("md5")))
-            .toList());
+    Manifest manifest = CODEC.decode(json);
+    manifest.files().forEach(file -> BackupStore.requireInside(file.path()));
+    return manifest;
   }
 }

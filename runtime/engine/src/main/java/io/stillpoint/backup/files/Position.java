@@ -1,7 +1,10 @@
 package io.stillpoint.backup.files;
 
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
+import io.stillpoint.engine.codec.Layout;
 import java.time.Instant;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,14 @@ public record Position(
   public static final Comparator<Position> ORDER =
       Comparator.comparingLong(Position::era).thenComparingLong(Position::sequence);
 
-  private static final String MEMBER = "position";
+  public static final Layout<Position> LAYOUT =
+      fields ->
+          new Position(
+              fields.required("deployment", TEXT, Position::deployment),
+              fields.optional("lastSave", ISO_TIME, Position::lastSave),
+              fields.optional("timeline", TEXT, Position::timeline),
+              fields.required("era", LONG, Position::era),
+              fields.required("sequence", LONG, Position::sequence));
 
   public Position withTimeline(@Nullable String newTimeline) {
     return new Position(deployment, lastSave, newTimeline, era, sequence);
@@ -46,31 +56,5 @@ public record Position(
   /** Returns whether the backup or archive began after a state had been saved. */
   public boolean follows(SavedState state) {
     return deployment.equals(state.deployment()) && state.time().equals(lastSave);
-  }
-
-  /** Adds this position to an open JSON object. */
-  public void write(JsonWriter out) {
-    out.name(MEMBER)
-        .object()
-        .member("deployment", deployment)
-        .member("lastSave", lastSave == null ? null : lastSave.toString())
-        .member("timeline", timeline)
-        .member("era", era)
-        .member("sequence", sequence)
-        .endObject();
-  }
-
-  /** Reads the position in an object. Returns null if an earlier version wrote that object. */
-  public static @Nullable Position read(JsonFields parent) {
-    if (parent.object().get(MEMBER) == null) {
-      return null;
-    }
-    JsonFields in = parent.child(MEMBER);
-    return new Position(
-        in.text("deployment"),
-        in.object().get("lastSave") == null ? null : in.time("lastSave"),
-        in.object().get("timeline") == null ? null : in.text("timeline"),
-        in.number("era"),
-        in.number("sequence"));
   }
 }

@@ -1,21 +1,28 @@
 package io.stillpoint.backup.files;
 
-import io.stillpoint.api.bytes.Bytes;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+import static io.stillpoint.engine.codec.FieldType.setOf;
+import static io.stillpoint.engine.codec.FieldType.wrappedIn;
+
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +48,7 @@ public record SavedState(
   private static final String ROOT = "deployments/";
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 1;
+  private static final FieldType<Set<String>> IDS = setOf(wrappedIn("id", TEXT));
 
   /** A table's registration, and its definition unless its instance has never answered. */
   public record Table(
@@ -48,7 +56,16 @@ public record SavedState(
       String account,
       String name,
       String instance,
-      @Nullable TableDefinition definition) {}
+      @Nullable TableDefinition definition) {
+    private static final Layout<Table> LAYOUT =
+        fields ->
+            new Table(
+                fields.required("id", TABLE_ID, Table::id),
+                fields.required("account", TEXT, Table::account),
+                fields.required("name", TEXT, Table::name),
+                fields.required("instance", TEXT, Table::instance),
+                fields.optional("table", TABLE_DEFINITION, Table::definition));
+  }
 
   /** Returns the IDs of the deployments that have saved their state in a store. */
   public static List<String> deployments(BackupStore store) {
@@ -72,13 +89,11 @@ public record SavedState(
   public static Optional<SavedState> load(BackupStore store, String deployment) {
     String key = ROOT + deployment + SUFFIX;
     try {
-      return store
-          .get(key)
-          .map(json -> read(deployment, ChecksummedJson.read(JsonFields.parse(json), FORMAT)));
-    } catch (IllegalArgumentException e) {
+      return store.get(key).map(codec(deployment)::decode);
+    } catch (UnreadableRecordException e) {
       throw new BackupException(
           "Cannot read %s: %s. Replace it, or remove it to do without its settings and keys."
-              .formatted(key, e.getMessage()),
+              .formatted(key, e.reason()),
           e);
     }
   }
@@ -105,73 +120,36 @@ public record SavedState(
     deployments(store).forEach(deployment -> loadIntact(store, deployment));
   }
 
-  private static SavedState read(String deployment, JsonFields in) {
-    JsonFields keys = in.child("keys");
-    return new SavedState(
-        deployment,
-        in.time("time"),
-        in.children("tables").stream().map(SavedState::readTable).toList(),
-        keys.object().members().keySet().stream()
-            .collect(Collectors.toMap(name -> name, keys::text)),
-        readIds(in, "revoked"),
-        readIds(in, "abandonedTimelines"),
-        readIds(in, "supersededTimelines"));
-  }
-
-  /** Returns no IDs for a member that an earlier version did not write. */
-  private static Set<String> readIds(JsonFields in, String name) {
-    return in.object().get(name) == null
-        ? Set.of()
-        : in.children(name).stream().map(each -> each.text("id")).collect(Collectors.toSet());
-  }
-
-  private static void writeIds(JsonWriter out, String name, Set<String> ids) {
-    out.name(name).array();
-    new TreeSet<>(ids).forEach(id -> out.object().member("id", id).endObject());
-    out.endArray();
-  }
-
-  private static Table readTable(JsonFields in) {
-    return new Table(
-        TableId.of(in.text("id")),
-        in.text("account"),
-        in.text("name"),
-        in.text("instance"),
-        in.object().get("table") == null
-            ? null
-            : TableDocument.decode(Bytes.utf8(in.text("table"))));
-  }
-
   /** Replaces the deployment's state in a store. */
   public void save(BackupStore store) {
-    store.put(
-        ROOT + deployment + SUFFIX,
-        ChecksummedJson.write(new JsonWriter(), FORMAT, encode(time)).toBytes());
+    store.put(ROOT + deployment + SUFFIX, codec(deployment).encode(this));
   }
 
-  /** Returns whether the states differ only in their time. */
+  /** Returns whether the states would be stored alike if they had the same time. */
   public boolean matches(SavedState other) {
-    return encode(time).equals(other.encode(time));
+    return codec(deployment).encode(this).equals(codec(deployment).encode(other.withTime(time)));
   }
 
-  private Bytes encode(Instant at) {
-    JsonWriter out = new JsonWriter().object().member("time", at.toString()).name("keys").object();
-    new TreeMap<>(keys).forEach(out::member);
-    out.endObject();
-    writeIds(out, "revoked", revoked);
-    writeIds(out, "abandonedTimelines", abandonedTimelines);
-    writeIds(out, "supersededTimelines", supersededTimelines);
-    out.name("tables").array();
-    for (Table table : tables) {
-      TableDefinition definition = table.definition();
-      out.object()
-          .member("id", table.id().toString())
-          .member("account", table.account())
-          .member("name", table.name())
-          .member("instance", table.instance())
-          .member("table", definition == null ? null : TableDocument.encode(definition).utf8())
-          .endObject();
-    }
-    return out.endArray().endObject().toBytes();
+  private SavedState withTime(Instant newTime) {
+    return new SavedState(
+        deployment, newTime, tables, keys, revoked, abandonedTimelines, supersededTimelines);
+  }
+
+  /** Returns the codec of a deployment's state. The ID is in the name of its file. */
+  static RecordCodec<SavedState> codec(String deployment) {
+    return RecordCodec.checksummed(
+        "deployment state",
+        FORMAT,
+        fields ->
+            new SavedState(
+                deployment,
+                fields.required("time", ISO_TIME, SavedState::time),
+                fields.required("tables", listOf(objectOf(Table.LAYOUT)), SavedState::tables),
+                fields.required("keys", mapOf(TEXT), SavedState::keys),
+                fields.withDefault("revoked", IDS, SavedState::revoked, Set.of()),
+                fields.withDefault(
+                    "abandonedTimelines", IDS, SavedState::abandonedTimelines, Set.of()),
+                fields.withDefault(
+                    "supersededTimelines", IDS, SavedState::supersededTimelines, Set.of())));
   }
 }

@@ -1,8 +1,16 @@
 package io.stillpoint.backup.verify;
 
+import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.wrappedIn;
+
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +34,19 @@ public record Verification(
   private static final int MAX_FINDINGS = 100;
   private static final int MAX_CHARACTERS = 32 << 10;
 
+  public static final Layout<Verification> LAYOUT =
+      fields ->
+          new Verification(
+              fields.required("table", TABLE_ID, Verification::table),
+              fields.required("archive", BOOLEAN, Verification::archive),
+              fields.required("time", ISO_TIME, Verification::time),
+              fields.required("items", LONG, Verification::items),
+              fields.required("mismatches", LONG, Verification::mismatches),
+              fields.required("repaired", LONG, Verification::repaired),
+              fields.required("findings", listOf(wrappedIn("text", TEXT)), Verification::findings));
+
+  public static final RecordCodec<Verification> CODEC = RecordCodec.json("verification", LAYOUT);
+
   public static Verification start(TableId table, boolean archive, Instant now) {
     return new Verification(table, archive, now, 0, 0, 0, List.of());
   }
@@ -47,24 +68,5 @@ public record Verification(
     }
     return new Verification(
         table, archive, time, items, mismatches + 1, repaired + (isRepaired ? 1 : 0), all);
-  }
-
-  public JsonWriter write(JsonWriter out) {
-    out.object().member("table", table.toString()).member("archive", archive);
-    out.member("time", time.toString()).member("items", items);
-    out.member("mismatches", mismatches).member("repaired", repaired).name("findings").array();
-    findings.forEach(finding -> out.object().member("text", finding).endObject());
-    return out.endArray().endObject();
-  }
-
-  public static Verification read(JsonFields in) {
-    return new Verification(
-        TableId.of(in.text("table")),
-        in.flag("archive"),
-        in.time("time"),
-        in.number("items"),
-        in.number("mismatches"),
-        in.number("repaired"),
-        in.children("findings").stream().map(finding -> finding.text("text")).toList());
   }
 }

@@ -1,9 +1,13 @@
 package io.stillpoint.engine.catalog;
 
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.codec.RecordCodec;
 import java.util.Optional;
 
 /**
@@ -32,13 +36,24 @@ record MoveMarker(State state, String peer, String peerStore, long revision) {
         .map(MoveMarker::decode);
   }
 
-  private static MoveMarker decode(VersionedRow row) {
-    String[] words = row.value().utf8().split(" ", 3);
-    return new MoveMarker(State.valueOf(words[0]), words[1], words[2], row.revision());
+  static MoveMarker decode(VersionedRow row) {
+    return codec(row.revision()).decode(row.value());
   }
 
   Bytes encode() {
-    return Bytes.utf8(state + " " + peer + " " + peerStore);
+    return codec(revision).encode(this);
+  }
+
+  private static RecordCodec<MoveMarker> codec(long revision) {
+    return RecordCodec.positional(
+        "move marker",
+        " ",
+        fields ->
+            new MoveMarker(
+                fields.required("state", enumOf(State.class), MoveMarker::state),
+                fields.required("peer", TEXT, MoveMarker::peer),
+                fields.required("peerStore", TEXT, MoveMarker::peerStore),
+                revision));
   }
 
   /** Deletes the marker, or throws {@code StaleRevisionException} if it has changed. */

@@ -1,6 +1,8 @@
 package io.stillpoint.engine.catalog;
 
-import static io.stillpoint.engine.catalog.StoredFields.number;
+import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
@@ -9,19 +11,16 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.time.Countdown;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +40,6 @@ public final class ServerRegistry {
   /** The key in a report's instances that stands for all those that it does not name. */
   public static final String ANY_OTHER = "*";
 
-  private static final String CONTACT = "contact";
-  private static final String INSTANCES = "instances";
   private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
   private static final Duration RETENTION = Duration.ofDays(1);
   private static final int MAX_SERVERS = 10_000;
@@ -64,10 +61,7 @@ public final class ServerRegistry {
    * @param details the fields that only people read
    */
   public record Report(
-      String id,
-      Instant contact,
-      @Nullable Map<String, Reach> instances,
-      Map<String, AttributeValue> details) {
+      String id, Instant contact, @Nullable Map<String, Reach> instances, ServerDetails details) {
     /** Assumes that a server that does not report its instances serves them all. */
     public Reach reach(String instance) {
       return instances == null
@@ -118,7 +112,7 @@ public final class ServerRegistry {
   }
 
   public void put(Report report, Deadline deadline) {
-    Bytes value = encode(report);
+    Bytes value = codec(report.id()).encode(report);
     try (Lease<CoordinationStore> lease = registry.lease()) {
       VersionedKeyValueStore rows = lease.service().keyValues();
       rows.get(COLLECTION, report.id(), deadline)
@@ -147,7 +141,7 @@ public final class ServerRegistry {
   private List<Peer> others(CoordinationStore store, Deadline deadline) {
     List<Peer> peers = new ArrayList<>();
     for (VersionedRow row : store.keyValues().list(COLLECTION, "", MAX_SERVERS, deadline)) {
-      Report report = decode(row);
+      Report report = codec(row.key()).decode(row.value());
       boolean live = isLive(row, report);
       if (!live && age(report).compareTo(RETENTION) > 0) {
         delete(store, row, deadline);
@@ -198,28 +192,15 @@ public final class ServerRegistry {
     }
   }
 
-  private static Bytes encode(Report report) {
-    Map<String, AttributeValue> item = new HashMap<>(report.details());
-    item.put(CONTACT, AttributeValue.n(report.contact().toEpochMilli()));
-    if (report.instances() != null) {
-      Map<String, AttributeValue> instances = new TreeMap<>();
-      report
-          .instances()
-          .forEach((name, reach) -> instances.put(name, AttributeValue.s(reach.name())));
-      item.put(INSTANCES, new AttributeValue.M(instances));
-    }
-    return CanonicalJson.encode(item);
-  }
-
-  private static Report decode(VersionedRow row) {
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(row.value());
-    Map<String, Reach> instances = null;
-    if (item.get(INSTANCES) instanceof AttributeValue.M stored) {
-      instances = new TreeMap<>();
-      for (String name : stored.values().keySet()) {
-        instances.put(name, Reach.valueOf(StoredFields.text(stored.values(), name)));
-      }
-    }
-    return new Report(row.key(), Instant.ofEpochMilli(number(item, CONTACT)), instances, item);
+  /** Returns the codec of a server's report. The ID is the key of its row. */
+  static RecordCodec<Report> codec(String id) {
+    return RecordCodec.item(
+        "server report",
+        fields ->
+            new Report(
+                id,
+                fields.required("contact", EPOCH_MILLIS, Report::contact),
+                fields.optional("instances", mapOf(enumOf(Reach.class)), Report::instances),
+                fields.inline(ServerDetails.LAYOUT, Report::details)));
   }
 }

@@ -1,15 +1,25 @@
 package io.stillpoint.engine.catalog;
 
+import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -55,6 +65,9 @@ public record SwapRecord(
     /** The swap and its cleanup are complete. */
     ENDED("ENDED");
 
+    private static final FieldType<State> STORED =
+        TEXT.as("a swap state", State::decode, state -> state.storedName);
+
     private final String storedName;
 
     State(String storedName) {
@@ -83,6 +96,17 @@ public record SwapRecord(
    */
   public record Member(
       String name, TableId table, String source, String target, SwapPhase phase, Bytes progress) {
+    private static final Layout<Member> LAYOUT =
+        fields ->
+            new Member(
+                fields.required("name", TEXT, Member::name),
+                fields.required("table", TABLE_ID, Member::table),
+                fields.required("from", TEXT, Member::source),
+                fields.required("to", TEXT, Member::target),
+                fields.withDefault(
+                    "phase", enumOf(SwapPhase.class), Member::phase, SwapPhase.PENDING),
+                fields.withDefault("progress", BINARY, Member::progress, Bytes.EMPTY));
+
     public Member with(SwapPhase newPhase, Bytes newProgress) {
       return new Member(name, table, source, target, newPhase, newProgress);
     }
@@ -99,36 +123,6 @@ public record SwapRecord(
 
     private Member reversed() {
       return new Member(name, table, target, source, phase, progress);
-    }
-
-    private AttributeValue encode() {
-      return new AttributeValue.M(
-          Map.of(
-              "name",
-              AttributeValue.s(name),
-              "table",
-              AttributeValue.s(table.toString()),
-              "from",
-              AttributeValue.s(source),
-              "to",
-              AttributeValue.s(target),
-              "phase",
-              AttributeValue.s(phase.name()),
-              "progress",
-              AttributeValue.b(progress)));
-    }
-
-    private static Member decode(AttributeValue value) {
-      Map<String, AttributeValue> item = ((AttributeValue.M) value).values();
-      return new Member(
-          StoredFields.text(item, "name"),
-          TableId.of(StoredFields.text(item, "table")),
-          StoredFields.text(item, "from"),
-          StoredFields.text(item, "to"),
-          item.containsKey("phase")
-              ? SwapPhase.valueOf(StoredFields.text(item, "phase"))
-              : SwapPhase.PENDING,
-          item.get("progress") instanceof AttributeValue.B b ? b.value() : Bytes.EMPTY);
     }
   }
 
@@ -182,56 +176,33 @@ public record SwapRecord(
   }
 
   Bytes encode() {
-    return CanonicalJson.encode(
-        Map.of(
-            "format",
-            AttributeValue.n(FORMAT),
-            "id",
-            AttributeValue.s(id),
-            "account",
-            AttributeValue.s(account),
-            "members",
-            new AttributeValue.L(members.stream().map(Member::encode).toList()),
-            "wish",
-            AttributeValue.s(state.storedName),
-            "switches",
-            AttributeValue.n(cutovers),
-            "began",
-            AttributeValue.n(startedAt.toEpochMilli()),
-            "changed",
-            AttributeValue.n(changedAt.toEpochMilli()),
-            "problem",
-            AttributeValue.s(problem),
-            "waitReason",
-            AttributeValue.s(waitReason)));
+    return codec(revision).encode(this);
   }
 
-  /**
-   * Decodes a stored record.
-   *
-   * @throws IllegalArgumentException if the format is unsupported
-   */
+  /** Throws {@link UnreadableRecordException} if the row is damaged or has an unknown format. */
   static SwapRecord decode(Bytes value, long revision) {
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(value);
-    long format = StoredFields.number(item, "format");
-    if (format > FORMAT) {
-      throw new IllegalArgumentException(
-          "Cannot read a swap record in format " + format + "; this version reads " + FORMAT);
-    }
-    List<AttributeValue> members =
-        format == SINGLE_TABLE_FORMAT
-            ? List.of(new AttributeValue.M(item))
-            : StoredFields.list(item, "members");
-    return new SwapRecord(
-        StoredFields.text(item, "id"),
-        StoredFields.text(item, "account"),
-        members.stream().map(Member::decode).toList(),
-        State.decode(StoredFields.text(item, "wish")),
-        StoredFields.number(item, "switches"),
-        Instant.ofEpochMilli(StoredFields.number(item, "began")),
-        Instant.ofEpochMilli(StoredFields.number(item, "changed")),
-        StoredFields.text(item, "problem"),
-        format == SINGLE_TABLE_FORMAT ? "" : StoredFields.text(item, "waitReason"),
-        revision);
+    return codec(revision).decode(value);
+  }
+
+  private static RecordCodec<SwapRecord> codec(long revision) {
+    return RecordCodec.item(
+        "swap record",
+        fields -> {
+          int format = fields.format("format", FORMAT);
+          return new SwapRecord(
+              fields.required("id", TEXT, SwapRecord::id),
+              fields.required("account", TEXT, SwapRecord::account),
+              format == SINGLE_TABLE_FORMAT
+                  ? List.of(fields.inline(Member.LAYOUT, SwapRecord::currentMember))
+                  : fields.required(
+                      "members", listOf(objectOf(Member.LAYOUT)), SwapRecord::members),
+              fields.required("wish", State.STORED, SwapRecord::state),
+              fields.required("switches", LONG, SwapRecord::cutovers),
+              fields.required("began", EPOCH_MILLIS, SwapRecord::startedAt),
+              fields.required("changed", EPOCH_MILLIS, SwapRecord::changedAt),
+              fields.required("problem", TEXT, SwapRecord::problem),
+              fields.withDefault("waitReason", TEXT, SwapRecord::waitReason, ""),
+              revision);
+        });
   }
 }

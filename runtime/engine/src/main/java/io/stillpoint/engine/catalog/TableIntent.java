@@ -1,20 +1,23 @@
 package io.stillpoint.engine.catalog;
 
+import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.TableChange;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +70,20 @@ public record TableIntent(
    * @param operation the name of the API operation, such as UpdateTimeToLive
    * @param revision the revision from which the intent's definition was derived
    */
-  public record Update(String operation, Json.Obj request, long revision) {}
+  public record Update(String operation, Json.Obj request, long revision) {
+    private static final FieldType<Json.Obj> REQUEST =
+        BINARY.as(
+            "a JSON object",
+            json -> JsonFields.parse(json).object(),
+            request -> new JsonWriter().object().members(request.members()).endObject().toBytes());
+
+    private static final Layout<Update> LAYOUT =
+        fields ->
+            new Update(
+                fields.required("operation", TEXT, Update::operation),
+                fields.required("request", REQUEST, Update::request),
+                fields.required("revision", LONG, Update::revision));
+  }
 
   public TableIntent {
     Objects.requireNonNull(key, "key");
@@ -119,40 +135,30 @@ public record TableIntent(
   }
 
   Bytes payload() {
-    Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("instance", AttributeValue.s(instance));
-    item.put("due", AttributeValue.n(due.toEpochMilli()));
-    item.put("document", AttributeValue.b(TableDocument.encode(definition)));
-    if (update != null) {
-      JsonWriter request = new JsonWriter().object().members(update.request().members());
-      item.put("operation", AttributeValue.s(update.operation()));
-      item.put("request", AttributeValue.b(request.endObject().toBytes()));
-      item.put("revision", AttributeValue.n(update.revision()));
-    }
-    return CanonicalJson.encode(item);
+    return codec(key, kind).encode(this);
   }
 
   /** Decodes a stored intent, or returns null if it is not a table intent. */
   static @Nullable TableIntent of(Intent intent) {
     for (Kind kind : Kind.values()) {
       if (kind.operation().equals(intent.kind())) {
-        Map<String, AttributeValue> item = CanonicalJson.decodeItem(intent.payload());
-        return new TableIntent(
-            intent.key(),
-            kind,
-            TableDocument.decode(StoredFields.bytes(item, "document")),
-            StoredFields.text(item, "instance"),
-            Instant.ofEpochMilli(StoredFields.number(item, "due")),
-            kind == Kind.UPDATE ? decodeUpdate(item) : null);
+        return codec(intent.key(), kind).decode(intent.payload());
       }
     }
     return null;
   }
 
-  private static Update decodeUpdate(Map<String, AttributeValue> item) {
-    return new Update(
-        StoredFields.text(item, "operation"),
-        JsonFields.parse(StoredFields.bytes(item, "request")).object(),
-        StoredFields.number(item, "revision"));
+  private static RecordCodec<TableIntent> codec(String key, Kind kind) {
+    return RecordCodec.item(
+        "table intent",
+        fields ->
+            new TableIntent(
+                key,
+                kind,
+                fields.required(
+                    "document", FieldType.tableDefinition(BINARY), TableIntent::definition),
+                fields.required("instance", TEXT, TableIntent::instance),
+                fields.required("due", EPOCH_MILLIS, TableIntent::due),
+                kind == Kind.UPDATE ? fields.inline(Update.LAYOUT, TableIntent::update) : null));
   }
 }

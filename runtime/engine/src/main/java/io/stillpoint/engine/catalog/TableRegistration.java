@@ -1,11 +1,13 @@
 package io.stillpoint.engine.catalog;
 
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.util.Objects;
 
 /**
@@ -38,44 +40,26 @@ public record TableRegistration(
   }
 
   Bytes encode() {
-    Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("format", AttributeValue.n(FORMAT));
-    item.put("account", AttributeValue.s(account));
-    item.put("name", AttributeValue.s(name));
-    item.put("table", AttributeValue.s(table.toString()));
-    item.put("instance", AttributeValue.s(instance));
-    item.put("generation", AttributeValue.n(cutoverNumber));
-    return CanonicalJson.encode(item);
+    return codec(revision).encode(this);
   }
 
-  /**
-   * Decodes a stored row.
-   *
-   * @throws IllegalArgumentException if the value is malformed or has an unsupported format
-   */
+  /** Throws {@link UnreadableRecordException} if the row is damaged or has an unknown format. */
   static TableRegistration decode(Bytes value, long revision) {
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(value);
-    if (!AttributeValue.n(FORMAT).equals(item.get("format"))) {
-      throw new IllegalArgumentException(
-          "Cannot read a table registration in format "
-              + item.get("format")
-              + "; this version reads "
-              + FORMAT);
-    }
-    return new TableRegistration(
-        text(item, "account"),
-        text(item, "name"),
-        TableId.of(text(item, "table")),
-        text(item, "instance"),
-        item.get("generation") instanceof AttributeValue.N n ? n.value().longValueExact() : 0,
-        revision);
+    return codec(revision).decode(value);
   }
 
-  private static String text(Map<String, AttributeValue> item, String name) {
-    if (item.get(name) instanceof AttributeValue.S s) {
-      return s.value();
-    }
-    throw new IllegalArgumentException(
-        "Table registration lacks the string attribute '" + name + "'");
+  private static RecordCodec<TableRegistration> codec(long revision) {
+    return RecordCodec.item(
+        "table registration",
+        fields -> {
+          fields.format("format", FORMAT);
+          return new TableRegistration(
+              fields.required("account", TEXT, TableRegistration::account),
+              fields.required("name", TEXT, TableRegistration::name),
+              fields.required("table", TABLE_ID, TableRegistration::table),
+              fields.required("instance", TEXT, TableRegistration::instance),
+              fields.withDefault("generation", LONG, TableRegistration::cutoverNumber, 0L),
+              revision);
+        });
   }
 }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.changelog;
 
+import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 import static java.util.Objects.requireNonNull;
 
@@ -25,6 +27,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
@@ -33,8 +36,6 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
@@ -104,8 +105,7 @@ public final class DeletedStreams {
       }
     }
     Flush.run(backends, sealed.instance(), deadline);
-    JsonWriter row = new JsonWriter().object().member("instance", sealed.instance());
-    Bytes value = row.member("table", TableDocument.encode(table).utf8()).endObject().toBytes();
+    Bytes value = Row.CODEC.encode(new Row(sealed.instance(), table));
     streams.forEach(
         stream ->
             metadata.add(COLLECTION, key(table.account(), table.name(), stream.label()), value));
@@ -249,12 +249,19 @@ public final class DeletedStreams {
     return account + "/" + table + "/" + label;
   }
 
-  private static TableInfo decode(VersionedRow row) {
-    JsonFields in = JsonFields.parse(row.value());
-    return new TableInfo(
-        TableDocument.decode(Bytes.utf8(in.text("table"))),
-        TableStatus.DELETING,
-        row.revision(),
-        in.text("instance"));
+  private static TableInfo decode(VersionedRow stored) {
+    Row row = Row.CODEC.decode(stored.value());
+    return new TableInfo(row.table(), TableStatus.DELETING, stored.revision(), row.instance());
+  }
+
+  /** What the metadata store keeps for a stream: where its records are, and its last table. */
+  record Row(String instance, TableDefinition table) {
+    static final RecordCodec<Row> CODEC =
+        RecordCodec.json(
+            "stream of a deleted table",
+            fields ->
+                new Row(
+                    fields.required("instance", TEXT, Row::instance),
+                    fields.required("table", TABLE_DEFINITION, Row::table)));
   }
 }

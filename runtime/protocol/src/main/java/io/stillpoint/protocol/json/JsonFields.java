@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads typed members of a stored JSON object. Malformed input causes an {@code
- * IllegalArgumentException}.
+ * Reads typed members of a JSON object that DynamoDB defines, such as a response or the manifest of
+ * an export. Malformed input causes an {@code IllegalArgumentException}.
  */
 public record JsonFields(Json.Obj object) {
   /** Above the 42 MB that the values of a legal item can be charged. */

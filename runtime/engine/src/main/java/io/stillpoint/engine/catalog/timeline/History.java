@@ -1,8 +1,14 @@
 package io.stillpoint.engine.catalog.timeline;
 
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
 import io.stillpoint.engine.catalog.timeline.Timeline.Cause;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,16 @@ public record History(
   private static final int MAX_TIMELINES = 100;
   private static final int MAX_MARKS = 32;
 
+  static final Layout<History> LAYOUT =
+      fields ->
+          new History(
+              fields.required("identity", TEXT, History::identity),
+              fields.required("timelines", listOf(objectOf(Timeline.LAYOUT)), History::timelines),
+              fields.inline(Stamp.LAYOUT, History::stamp),
+              fields.required("marks", mapOf(LONG), History::marks));
+
+  static final RecordCodec<History> CODEC = RecordCodec.json("instance history", LAYOUT);
+
   /**
    * A point in a history.
    *
@@ -40,6 +55,12 @@ public record History(
    * @param nonce random, which tells apart the stamps that two copies got under one number
    */
   public record Stamp(long number, String nonce) {
+    private static final Layout<Stamp> LAYOUT =
+        fields ->
+            new Stamp(
+                fields.required("stamp", LONG, Stamp::number),
+                fields.required("nonce", TEXT, Stamp::nonce));
+
     private static Stamp after(long number) {
       return new Stamp(number + 1, randomId());
     }
@@ -153,24 +174,5 @@ public record History(
 
   private static String randomId() {
     return UUID.randomUUID().toString();
-  }
-
-  JsonWriter write(JsonWriter out) {
-    out.object().member("identity", identity).name("timelines").array();
-    timelines.forEach(timeline -> timeline.write(out));
-    out.endArray().member("stamp", stamp.number()).member("nonce", stamp.nonce());
-    out.name("marks").object();
-    marks.forEach((server, number) -> out.member(server, number.longValue()));
-    return out.endObject().endObject();
-  }
-
-  static History read(JsonFields in) {
-    JsonFields marks = in.child("marks");
-    return new History(
-        in.text("identity"),
-        in.children("timelines").stream().map(Timeline::read).toList(),
-        new Stamp(in.number("stamp"), in.text("nonce")),
-        marks.object().members().keySet().stream()
-            .collect(Collectors.toMap(id -> id, marks::number)));
   }
 }

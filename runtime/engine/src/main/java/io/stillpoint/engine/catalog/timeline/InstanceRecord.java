@@ -1,13 +1,18 @@
 package io.stillpoint.engine.catalog.timeline;
 
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+import static io.stillpoint.engine.codec.FieldType.setOf;
+import static io.stillpoint.engine.codec.FieldType.wrappedIn;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.catalog.timeline.Timeline.Cause;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What the metadata store registers about an instance.
@@ -19,6 +24,17 @@ import java.util.stream.Collectors;
  */
 public record InstanceRecord(
     History history, Set<String> addresses, long heartbeats, String acknowledged) {
+  private static final RecordCodec<InstanceRecord> CODEC =
+      RecordCodec.json(
+          "instance record",
+          fields ->
+              new InstanceRecord(
+                  fields.required("history", objectOf(History.LAYOUT), InstanceRecord::history),
+                  fields.required(
+                      "addresses", setOf(wrappedIn("address", TEXT)), InstanceRecord::addresses),
+                  fields.required("heartbeats", LONG, InstanceRecord::heartbeats),
+                  fields.required("acknowledged", TEXT, InstanceRecord::acknowledged)));
+
   public InstanceRecord {
     addresses = Set.copyOf(addresses);
   }
@@ -63,26 +79,11 @@ public record InstanceRecord(
   }
 
   public Bytes encode() {
-    JsonWriter out = history.write(new JsonWriter().object().name("history"));
-    out.member("heartbeats", heartbeats).member("acknowledged", acknowledged);
-    out.name("addresses").array();
-    addresses.forEach(address -> out.object().member("address", address).endObject());
-    return out.endArray().endObject().toBytes();
+    return CODEC.encode(this);
   }
 
-  /**
-   * Decodes a record.
-   *
-   * @throws IllegalArgumentException if it is malformed
-   */
+  /** Throws {@link UnreadableRecordException} if the record is damaged. */
   public static InstanceRecord decode(Bytes json) {
-    JsonFields in = JsonFields.parse(json);
-    return new InstanceRecord(
-        History.read(in.child("history")),
-        in.children("addresses").stream()
-            .map(address -> address.text("address"))
-            .collect(Collectors.toSet()),
-        in.number("heartbeats"),
-        in.text("acknowledged"));
+    return CODEC.decode(json);
   }
 }

@@ -20,8 +20,6 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.table.SystemTables;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Instant;
 import java.util.List;
@@ -71,7 +69,7 @@ public final class StampEntry {
 
   /** Returns null if the database has never been stamped as this instance. */
   public @Nullable History history() {
-    return entry == null ? null : History.read(JsonFields.parse(entry.value()));
+    return entry == null ? null : History.CODEC.decode(entry.value());
   }
 
   /**
@@ -85,8 +83,7 @@ public final class StampEntry {
             ? table
             : storage.create(SystemTables.creation(SystemTables.STAMPS, now), deadline).at();
     Expectation unchanged = entry == null ? Expectation.absent() : Expectation.unchanged(entry);
-    Change put =
-        Change.put(TABLE, Spaces.ITEMS, key, unchanged, next.write(new JsonWriter()).toBytes());
+    Change put = Change.put(TABLE, Spaces.ITEMS, key, unchanged, History.CODEC.encode(next));
     CommitOutcome outcome =
         Stages.await(
             storage.commit(new Batch(WriteId.fresh(), List.of(at), List.of(put)), deadline));

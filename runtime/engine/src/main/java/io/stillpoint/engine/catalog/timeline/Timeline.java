@@ -1,7 +1,11 @@
 package io.stillpoint.engine.catalog.timeline;
 
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+
+import io.stillpoint.engine.codec.Layout;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record Timeline(
     String id, @Nullable String parent, long branchPoint, Cause cause, Instant started) {
+  static final Layout<Timeline> LAYOUT =
+      fields ->
+          new Timeline(
+              fields.required("id", TEXT, Timeline::id),
+              fields.emptyIfNull("parent", TEXT, Timeline::parent),
+              fields.required("branchPoint", LONG, Timeline::branchPoint),
+              fields.required("cause", enumOf(Cause.class), Timeline::cause),
+              fields.required("started", ISO_TIME, Timeline::started));
+
   /** Why a timeline began. */
   public enum Cause {
     /** The instance was stamped for the first time. */
@@ -25,25 +38,5 @@ public record Timeline(
     REPLACEMENT,
     /** An operator chose a database that the servers had refused. */
     CHOICE
-  }
-
-  void write(JsonWriter out) {
-    out.object()
-        .member("id", id)
-        .member("parent", parent == null ? "" : parent)
-        .member("branchPoint", branchPoint)
-        .member("cause", cause.name())
-        .member("started", started.toString())
-        .endObject();
-  }
-
-  static Timeline read(JsonFields in) {
-    String parent = in.text("parent");
-    return new Timeline(
-        in.text("id"),
-        parent.isEmpty() ? null : parent,
-        in.number("branchPoint"),
-        Cause.valueOf(in.text("cause")),
-        in.time("started"));
   }
 }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ErrorType;
@@ -337,8 +338,8 @@ public final class KeyRing {
     for (VersionedRow row : stored) {
       try {
         keys.add(StoredKey.decode(row));
-      } catch (IllegalArgumentException e) {
-        problems.add("Ignoring the key '" + row.key() + "': " + e.getMessage() + ".");
+      } catch (UnreadableRecordException e) {
+        problems.add("Ignoring the key '" + row.key() + "': " + e.reason() + ".");
       }
     }
     keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));

@@ -1,12 +1,14 @@
 package io.stillpoint.engine.dynamodb.auth;
 
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,13 +32,7 @@ record SignatureRows(Metadata metadata) {
 
   /** Writes a signature if its row still has the signature's revision. */
   void put(StoredSignature row) {
-    Bytes value =
-        new JsonWriter()
-            .object()
-            .member("digest", row.digest())
-            .member("mac", row.mac())
-            .endObject()
-            .toBytes();
+    Bytes value = codec(row.cluster(), row.key(), row.revision()).encode(row);
     metadata.call(
         (store, deadline) ->
             row.revision() == 0
@@ -51,12 +47,22 @@ record SignatureRows(Metadata metadata) {
   /** Turns a malformed row into a signature that no key has made. */
   private StoredSignature decode(VersionedRow row) {
     try {
-      JsonFields json = JsonFields.parse(row.value());
-      return new StoredSignature(
-          cluster(), row.key(), json.text("digest"), json.text("mac"), row.revision());
-    } catch (IllegalArgumentException e) {
+      return codec(cluster(), row.key(), row.revision()).decode(row.value());
+    } catch (UnreadableRecordException e) {
       return new StoredSignature(cluster(), row.key(), "", "", row.revision());
     }
+  }
+
+  static RecordCodec<StoredSignature> codec(String cluster, String key, long revision) {
+    return RecordCodec.json(
+        "signature",
+        fields ->
+            new StoredSignature(
+                cluster,
+                key,
+                fields.required("digest", TEXT, StoredSignature::digest),
+                fields.required("mac", TEXT, StoredSignature::mac),
+                revision));
   }
 
   private String cluster() {

@@ -1,16 +1,20 @@
 package io.stillpoint.engine.dynamodb.auth;
 
+import static io.stillpoint.engine.codec.FieldType.HEX;
+import static io.stillpoint.engine.codec.FieldType.LONG_AS_TEXT;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
 import java.time.Instant;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * An access key as the metadata store holds it, in canonical JSON under the key's name.
@@ -22,6 +26,15 @@ import java.util.Map;
 public record StoredKey(
     String id, String account, Grant grant, Instant created, Bytes encryptedSecret, long revision) {
   private static final int FORMAT = 1;
+
+  private static final FieldType<List<String>> TABLE_PATTERNS =
+      TEXT.as(
+          "a list of tables",
+          text -> text.isEmpty() ? List.of() : List.of(text.split(",", -1)),
+          patterns -> String.join(",", patterns));
+
+  private static final FieldType<Instant> EPOCH_SECONDS =
+      LONG_AS_TEXT.as("a time", Instant::ofEpochSecond, Instant::getEpochSecond);
 
   public String name() {
     return grant.keyName();
@@ -48,46 +61,32 @@ public record StoredKey(
   }
 
   Bytes encode() {
-    Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("format", AttributeValue.n(FORMAT));
-    item.put("id", AttributeValue.s(id));
-    item.put("account", AttributeValue.s(account));
-    item.put("role", AttributeValue.s(grant.role().name()));
-    item.put("tables", AttributeValue.s(String.join(",", grant.tablePatterns())));
-    item.put("created", AttributeValue.s(Long.toString(created.getEpochSecond())));
-    item.put("secret", AttributeValue.s(encryptedSecret.hex()));
-    return CanonicalJson.encode(item);
+    return codec(name(), revision).encode(this);
   }
 
-  /**
-   * Decodes a row.
-   *
-   * @throws IllegalArgumentException if it is malformed or has an unsupported format
-   */
+  /** Throws {@link UnreadableRecordException} if the row is damaged or has an unknown format. */
   static StoredKey decode(VersionedRow row) {
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(row.value());
-    if (!AttributeValue.n(FORMAT).equals(item.get("format"))) {
-      throw new IllegalArgumentException("its format is not supported by this version");
-    }
-    String tables = text(item, "tables");
-    Grant grant =
-        new Grant(
-            row.key(),
-            Role.valueOf(text(item, "role")),
-            tables.isEmpty() ? List.of() : List.of(tables.split(",", -1)));
-    return new StoredKey(
-        text(item, "id"),
-        text(item, "account"),
-        grant,
-        Instant.ofEpochSecond(Long.parseLong(text(item, "created"))),
-        Bytes.wrap(HexFormat.of().parseHex(text(item, "secret"))),
-        row.revision());
+    return codec(row.key(), row.revision()).decode(row.value());
   }
 
-  private static String text(Map<String, AttributeValue> item, String name) {
-    if (item.get(name) instanceof AttributeValue.S text) {
-      return text.value();
-    }
-    throw new IllegalArgumentException("it lacks the attribute '" + name + "'");
+  private static RecordCodec<StoredKey> codec(String name, long revision) {
+    Layout<Grant> grant =
+        fields ->
+            new Grant(
+                name,
+                fields.required("role", enumOf(Role.class), Grant::role),
+                fields.required("tables", TABLE_PATTERNS, Grant::tablePatterns));
+    return RecordCodec.item(
+        "access key",
+        fields -> {
+          fields.format("format", FORMAT);
+          return new StoredKey(
+              fields.required("id", TEXT, StoredKey::id),
+              fields.required("account", TEXT, StoredKey::account),
+              fields.inline(grant, StoredKey::grant),
+              fields.required("created", EPOCH_SECONDS, StoredKey::created),
+              fields.required("secret", HEX, StoredKey::encryptedSecret),
+              revision);
+        });
   }
 }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.dynamodb.quota;
 
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
@@ -7,6 +9,9 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.dynamodb.quota.RateLimit.Report;
 import io.stillpoint.engine.time.Countdown;
 import java.time.Duration;
@@ -15,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Exchanges the servers' reports on their rate limits through the metadata store, in one row per
@@ -27,6 +33,26 @@ final class DemandExchange {
 
   /** A row that does not change for this long is deleted. The servers' clocks need not agree. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
+
+  /** A single-precision number keeps the rows short. */
+  private static final FieldType<Double> DECIMAL =
+      TEXT.as("a number", Double::valueOf, number -> Float.toString(number.floatValue()));
+
+  private static final Layout<Report> REPORT =
+      fields ->
+          new Report(
+              fields.required("demand", DECIMAL, Report::demand),
+              fields.required("fill", DECIMAL, Report::fill));
+
+  /** A row has one line for each limit. */
+  private static final RecordCodec<Map.Entry<String, Report>> LINE =
+      RecordCodec.positional(
+          "demand report",
+          " ",
+          fields ->
+              Map.entry(
+                  fields.required("limit", TEXT, Map.Entry::getKey),
+                  fields.inline(REPORT, Map.Entry::getValue)));
 
   private final NameRegistry registry;
   private final String id = UUID.randomUUID().toString();
@@ -57,7 +83,10 @@ final class DemandExchange {
         } else if (row.key().equals(id) || expiry.hasPassed()) {
           store.delete(COLLECTION, row.key(), row.revision(), deadline);
         } else {
-          decode(row.value(), others);
+          decode(row.value())
+              .forEach(
+                  (limit, report) ->
+                      others.computeIfAbsent(limit, key -> new ArrayList<>()).add(report));
         }
       }
       if (ownRow != null) {
@@ -69,21 +98,17 @@ final class DemandExchange {
     return others;
   }
 
-  private static Bytes encode(Map<String, Report> reports) {
-    StringBuilder text = new StringBuilder();
-    reports.forEach(
-        (limit, report) ->
-            text.append(
-                limit + " " + (float) report.demand() + " " + (float) report.fill() + "\n"));
-    return Bytes.utf8(text.toString());
+  static Bytes encode(Map<String, Report> reports) {
+    return Bytes.utf8(
+        reports.entrySet().stream()
+            .map(report -> LINE.encode(report).utf8() + "\n")
+            .collect(Collectors.joining()));
   }
 
-  private static void decode(Bytes value, Map<String, List<Report>> reports) {
-    for (String line : value.utf8().lines().toList()) {
-      String[] fields = line.split(" ", -1);
-      reports
-          .computeIfAbsent(fields[0], limit -> new ArrayList<>())
-          .add(new Report(Double.parseDouble(fields[1]), Double.parseDouble(fields[2])));
-    }
+  static Map<String, Report> decode(Bytes row) {
+    return row.utf8()
+        .lines()
+        .map(line -> LINE.decode(Bytes.utf8(line)))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }

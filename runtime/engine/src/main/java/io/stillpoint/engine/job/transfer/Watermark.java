@@ -1,5 +1,8 @@
 package io.stillpoint.engine.job.transfer;
 
+import static io.stillpoint.engine.codec.FieldType.LONG_AS_TEXT;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
@@ -10,6 +13,8 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 
@@ -24,6 +29,18 @@ import java.util.List;
  * @param stored the entry as it was read, or null if there is none
  */
 public record Watermark(ReadKey key, String run, Entry stored) {
+  /** The value of the entry. */
+  record Mark(String run, long value) {
+    static final RecordCodec<Mark> CODEC =
+        RecordCodec.positional(
+            "watermark",
+            "=",
+            fields ->
+                new Mark(
+                    fields.required("run", TEXT, Mark::run),
+                    fields.required("value", LONG_AS_TEXT, Mark::value)));
+  }
+
   /** Reads the watermark of the named job. Blocks. */
   public static Watermark read(
       StorageEngine storage, TableRevision table, String job, String run, Deadline deadline) {
@@ -33,9 +50,17 @@ public record Watermark(ReadKey key, String run, Entry stored) {
         key, run, Stages.await(storage.read(List.of(table), List.of(key), true, deadline)).get(0));
   }
 
+  /** Returns 0 if the entry is absent or damaged, which makes the job repeat its work. */
   public long value() {
-    String text = stored == null ? "" : stored.value().utf8();
-    return text.startsWith(run + "=") ? Long.parseLong(text.substring(run.length() + 1)) : 0;
+    if (stored == null) {
+      return 0;
+    }
+    try {
+      Mark mark = Mark.CODEC.decode(stored.value());
+      return mark.run().equals(run) ? mark.value() : 0;
+    } catch (UnreadableRecordException e) {
+      return 0;
+    }
   }
 
   /** Returns a change that sets the value, provided that the watermark is still as it was read. */
@@ -45,6 +70,6 @@ public record Watermark(ReadKey key, String run, Entry stored) {
         key.space(),
         key.key(),
         Expectation.unchanged(stored),
-        Bytes.utf8(run + "=" + value));
+        Mark.CODEC.encode(new Mark(run, value)));
   }
 }

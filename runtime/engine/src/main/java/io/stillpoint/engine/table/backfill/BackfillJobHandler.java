@@ -1,5 +1,11 @@
 package io.stillpoint.engine.table.backfill;
 
+import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.INT;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
@@ -12,13 +18,12 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Slots;
-import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.Watermark;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
@@ -26,9 +31,9 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TimeToLive;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Backfills one index page by page, then marks it ACTIVE.
@@ -56,26 +61,48 @@ final class BackfillJobHandler implements JobHandler {
 
   /** Identifies the index that a job backfills. */
   record Payload(String instance, TableId table, int space) {
+    private static final RecordCodec<Payload> CODEC =
+        RecordCodec.item(
+            "backfill job",
+            fields ->
+                new Payload(
+                    fields.required("instance", TEXT, Payload::instance),
+                    fields.required("table", TABLE_ID, Payload::table),
+                    fields.required("space", INT, Payload::space)));
+
     Payload {
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(table, "table");
     }
 
     Bytes encode() {
-      return CanonicalJson.encode(
-          Map.of(
-              "instance", AttributeValue.s(instance),
-              "table", AttributeValue.s(table.toString()),
-              "space", AttributeValue.n(space)));
+      return CODEC.encode(this);
     }
 
     static Payload decode(Bytes encoded) {
-      Map<String, AttributeValue> item = CanonicalJson.decodeItem(encoded);
-      return new Payload(
-          StoredFields.text(item, "instance"),
-          TableId.of(StoredFields.text(item, "table")),
-          Math.toIntExact(StoredFields.number(item, "space")));
+      return CODEC.decode(encoded);
     }
+  }
+
+  /**
+   * Where a backfill resumes.
+   *
+   * @param watermark null in a checkpoint of version 0.1, which therefore cannot be validated
+   */
+  record Checkpoint(EntryKey from, @Nullable Long watermark) {
+    private static final Layout<EntryKey> KEY =
+        fields ->
+            new EntryKey(
+                fields.required("partition", BINARY, EntryKey::partition),
+                fields.required("sort", BINARY, EntryKey::sort));
+
+    static final RecordCodec<Checkpoint> CODEC =
+        RecordCodec.item(
+            "backfill checkpoint",
+            fields ->
+                new Checkpoint(
+                    fields.inline(KEY, Checkpoint::from),
+                    fields.optional("watermark", LONG, Checkpoint::watermark)));
   }
 
   /**
@@ -95,12 +122,10 @@ final class BackfillJobHandler implements JobHandler {
     EntryKey from = null;
     long watermark = 0;
     if (!progress.isEmpty()) {
-      Map<String, AttributeValue> item = CanonicalJson.decodeItem(progress);
-      // A checkpoint of version 0.1 has no watermark and cannot be validated.
-      if (item.get("watermark") instanceof AttributeValue.N number) {
-        from =
-            new EntryKey(StoredFields.bytes(item, "partition"), StoredFields.bytes(item, "sort"));
-        watermark = number.value().longValueExact();
+      Checkpoint checkpoint = Checkpoint.CODEC.decode(progress);
+      if (checkpoint.watermark() != null) {
+        from = checkpoint.from();
+        watermark = checkpoint.watermark();
       }
     }
     backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
@@ -112,11 +137,7 @@ final class BackfillJobHandler implements JobHandler {
     return new Step.More(
         from == null
             ? Bytes.EMPTY
-            : CanonicalJson.encode(
-                Map.of(
-                    "partition", AttributeValue.b(from.partition()),
-                    "sort", AttributeValue.b(from.sort()),
-                    "watermark", AttributeValue.n(backfill.watermark()))));
+            : Checkpoint.CODEC.encode(new Checkpoint(from, backfill.watermark())));
   }
 
   /**

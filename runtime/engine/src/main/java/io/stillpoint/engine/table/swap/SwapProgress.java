@@ -1,17 +1,33 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.INT;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
-import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Fields;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.transfer.Cursor;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** The checkpoint and statistics of one table, stored in the swap record. Not thread-safe. */
 public final class SwapProgress {
+  private static final FieldType<EntryKey> JOINED_KEY =
+      BINARY.as("a key", EntryKey::split, EntryKey::joined);
+
+  private static final Layout<Cursor> CURSOR =
+      fields ->
+          new Cursor(
+              fields.required("scan", INT, Cursor::scan),
+              fields.optional("from", JOINED_KEY, Cursor::from));
+
+  private static final RecordCodec<SwapProgress> CODEC =
+      RecordCodec.item("swap progress", SwapProgress::layout);
+
   /** Identifies the attempt that prepared the target; empty before the first one. */
   String run = "";
 
@@ -48,47 +64,28 @@ public final class SwapProgress {
   public long pauseMillis;
 
   Bytes encode() {
-    Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("run", AttributeValue.s(run));
-    item.put("scan", AttributeValue.n(cursor.scan()));
-    if (cursor.from() != null) {
-      item.put("from", AttributeValue.b(cursor.from().joined()));
-    }
-    item.put("watermark", AttributeValue.n(watermark));
-    item.put("done", AttributeValue.n(done));
-    item.put("total", AttributeValue.n(total));
-    item.put("millis", AttributeValue.n(millis));
-    item.put("items", AttributeValue.n(items));
-    item.put("bytes", AttributeValue.n(bytes));
-    item.put("replicated", AttributeValue.n(replicated));
-    item.put("failedCutovers", AttributeValue.n(failedCutovers));
-    item.put("pauses", AttributeValue.n(pauses));
-    item.put("pauseMillis", AttributeValue.n(pauseMillis));
-    return CanonicalJson.encode(item);
+    return CODEC.encode(this);
   }
 
   /** Decodes a member's progress into a new object. */
   public static SwapProgress of(Member member) {
+    return member.progress().isEmpty() ? new SwapProgress() : CODEC.decode(member.progress());
+  }
+
+  private static SwapProgress layout(Fields<SwapProgress> fields) {
     SwapProgress progress = new SwapProgress();
-    if (member.progress().isEmpty()) {
-      return progress;
-    }
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(member.progress());
-    EntryKey from =
-        item.get("from") instanceof AttributeValue.B b ? EntryKey.split(b.value()) : null;
-    progress.run = StoredFields.text(item, "run");
-    progress.cursor = new Cursor((int) StoredFields.number(item, "scan"), from);
-    progress.watermark = StoredFields.number(item, "watermark");
-    progress.done = StoredFields.number(item, "done");
-    progress.total = StoredFields.number(item, "total");
-    progress.millis = StoredFields.number(item, "millis");
-    progress.items = StoredFields.number(item, "items");
-    progress.bytes = StoredFields.number(item, "bytes");
-    progress.replicated = StoredFields.number(item, "replicated");
-    progress.failedCutovers =
-        item.containsKey("failedCutovers") ? (int) StoredFields.number(item, "failedCutovers") : 0;
-    progress.pauses = StoredFields.number(item, "pauses");
-    progress.pauseMillis = StoredFields.number(item, "pauseMillis");
+    progress.run = fields.required("run", TEXT, p -> p.run);
+    progress.watermark = fields.required("watermark", LONG, p -> p.watermark);
+    progress.cursor = fields.inline(CURSOR, p -> p.cursor);
+    progress.failedCutovers = fields.withDefault("failedCutovers", INT, p -> p.failedCutovers, 0);
+    progress.done = fields.required("done", LONG, p -> p.done);
+    progress.total = fields.required("total", LONG, p -> p.total);
+    progress.millis = fields.required("millis", LONG, p -> p.millis);
+    progress.items = fields.required("items", LONG, p -> p.items);
+    progress.bytes = fields.required("bytes", LONG, p -> p.bytes);
+    progress.replicated = fields.required("replicated", LONG, p -> p.replicated);
+    progress.pauses = fields.required("pauses", LONG, p -> p.pauses);
+    progress.pauseMillis = fields.required("pauseMillis", LONG, p -> p.pauseMillis);
     return progress;
   }
 }

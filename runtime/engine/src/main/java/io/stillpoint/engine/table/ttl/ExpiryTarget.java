@@ -1,16 +1,27 @@
 package io.stillpoint.engine.table.ttl;
 
+import static io.stillpoint.engine.codec.FieldType.INT;
+import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.catalog.StoredFields;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.format.table.TimeToLive;
-import java.util.Map;
 
 /** Identifies the expiry index that a job sweeps. Stored as the job's payload. */
 record ExpiryTarget(String account, String name, TableId table, int space) {
+  private static final RecordCodec<ExpiryTarget> CODEC =
+      RecordCodec.item(
+          "expiry job",
+          fields ->
+              new ExpiryTarget(
+                  fields.required("account", TEXT, ExpiryTarget::account),
+                  fields.required("name", TEXT, ExpiryTarget::name),
+                  fields.required("table", TABLE_ID, ExpiryTarget::table),
+                  fields.required("space", INT, ExpiryTarget::space)));
+
   /** Returns whether a table still has this expiry index. */
   boolean isIn(TableHandle handle) {
     return handle.id().equals(table)
@@ -22,24 +33,10 @@ record ExpiryTarget(String account, String name, TableId table, int space) {
   }
 
   Bytes encode() {
-    return CanonicalJson.encode(
-        Map.of(
-            "account",
-            AttributeValue.s(account),
-            "name",
-            AttributeValue.s(name),
-            "table",
-            AttributeValue.s(table.toString()),
-            "space",
-            AttributeValue.n(space)));
+    return CODEC.encode(this);
   }
 
   static ExpiryTarget decode(Bytes payload) {
-    Map<String, AttributeValue> item = CanonicalJson.decodeItem(payload);
-    return new ExpiryTarget(
-        StoredFields.text(item, "account"),
-        StoredFields.text(item, "name"),
-        TableId.of(StoredFields.text(item, "table")),
-        Math.toIntExact(StoredFields.number(item, "space")));
+    return CODEC.decode(payload);
   }
 }

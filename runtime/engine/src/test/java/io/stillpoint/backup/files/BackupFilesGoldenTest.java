@@ -1,0 +1,72 @@
+package io.stillpoint.backup.files;
+
+import static io.stillpoint.engine.codec.Golden.ACCOUNT;
+import static io.stillpoint.engine.codec.Golden.TABLE;
+import static io.stillpoint.engine.codec.Golden.TABLE_ID;
+import static io.stillpoint.engine.codec.Golden.assertReads;
+import static io.stillpoint.engine.codec.Golden.assertSameFields;
+import static io.stillpoint.engine.codec.Golden.day;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("RT-12")
+class BackupFilesGoldenTest {
+
+  private static final Position POSITION = new Position("d1", day(3), "t1", 2, 77);
+  private static final List<Manifest.DataFile> FILES =
+      List.of(new Manifest.DataFile("data/0.json.gz", 3, 25, "aa", "bb"));
+
+  private static BackupInfo info(Position position) {
+    return new BackupInfo(
+        "arn:aws:dynamodb:us-east-1:" + ACCOUNT + ":table/Music/backup/b1",
+        "nightly",
+        "daily",
+        day(1),
+        TABLE,
+        new BackupInfo.Origin(
+            "sqlite", BackupInfo.Consistency.SNAPSHOT, "wal 5", true, day(2), position),
+        3,
+        40);
+  }
+
+  @Test
+  void catalogRow() {
+    assertSameFields("backup-info.json", info(POSITION), BackupInfo.CODEC);
+  }
+
+  @Test
+  void manifest() {
+    assertSameFields(
+        "backup-manifest.json",
+        new Manifest(info(POSITION), FILES),
+        Manifest::decode,
+        Manifest::encode);
+    assertSameFields(
+        "backup-manifest.earlier.json",
+        new Manifest(info(null), FILES),
+        Manifest::decode,
+        Manifest::encode);
+  }
+
+  @Test
+  void savedState() {
+    List<SavedState.Table> tables =
+        List.of(
+            new SavedState.Table(TABLE_ID, ACCOUNT, "Music", "left", TABLE),
+            new SavedState.Table(TABLE_ID, ACCOUNT, "Music", "left", null));
+    Map<String, String> keys = Map.of("app", "row1", "ops", "row2");
+    assertSameFields(
+        "saved-state.json",
+        new SavedState(
+            "d1", day(1), tables, keys, Set.of("AK1", "AK2"), Set.of("t1"), Set.of("t2")),
+        SavedState.codec("d1"));
+    assertReads(
+        "saved-state.earlier.json",
+        new SavedState("d1", day(1), tables, keys, Set.of(), Set.of(), Set.of()),
+        SavedState.codec("d1")::decode);
+  }
+}

@@ -1,0 +1,56 @@
+package io.stillpoint.engine.dynamodb.auth;
+
+import static io.stillpoint.engine.codec.Golden.ACCOUNT;
+import static io.stillpoint.engine.codec.Golden.assertSameBytes;
+import static io.stillpoint.engine.codec.Golden.day;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.codec.Golden;
+import io.stillpoint.engine.request.Grant;
+import io.stillpoint.engine.request.Role;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("RT-12")
+class AuthGoldenTest {
+
+  private static StoredKey decode(Bytes stored) {
+    return StoredKey.decode(new VersionedRow("key", "app", 7, stored));
+  }
+
+  @Test
+  void accessKey() {
+    Grant some = new Grant("app", Role.READ_ONLY, List.of("Music", "Log*"));
+    assertSameBytes(
+        "access-key.json",
+        new StoredKey("AKID", ACCOUNT, some, day(1), Bytes.utf8("key"), 7),
+        AuthGoldenTest::decode,
+        StoredKey::encode);
+    Grant all = new Grant("app", Role.READ_ONLY, List.of());
+    assertSameBytes(
+        "access-key.revoked.json",
+        new StoredKey("AKID", ACCOUNT, all, day(1), Bytes.EMPTY, 7),
+        AuthGoldenTest::decode,
+        StoredKey::encode);
+  }
+
+  @Test
+  void damagedAccessKeyDoesNotShowItsSecret() {
+    Bytes damaged = Bytes.utf8(Golden.read("access-key.json").utf8().replace("6b6579", "6b65z9"));
+    assertEquals(
+        "Cannot read the stored access key: the field 'secret' is not hexadecimal.",
+        assertThrows(IllegalArgumentException.class, () -> decode(damaged)).getMessage());
+  }
+
+  @Test
+  void signature() {
+    assertSameBytes(
+        "signature.json",
+        new StoredSignature("c", "k", "d1", "m1", 7),
+        SignatureRows.codec("c", "k", 7));
+  }
+}
