@@ -1,5 +1,9 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.protocol.error.InstanceFailure;
+import java.util.function.Function;
+
 /**
  * Grants one call the use of a backend service. Hold it in a try-with-resources statement for the
  * duration of the call, and never store the service. An open lease delays the abort of an
@@ -21,6 +25,15 @@ public final class Lease<S> implements AutoCloseable {
   /** Returns the service, which is valid until {@link #close}. */
   public S service() {
     return registration.guarded();
+  }
+
+  /** Calls the service, and attributes a failure to its instance; see {@link InstanceFailure}. */
+  public <T> T call(Function<S, T> call) {
+    try {
+      return call.apply(service());
+    } catch (StorageException e) {
+      throw InstanceFailure.attribute(properties().name(), e);
+    }
   }
 
   /** Returns the instance's current properties. */

@@ -20,7 +20,7 @@ public record Metadata(NameRegistry registry) {
 
   public <T> T call(BiFunction<CoordinationStore, Deadline, T> call) {
     try (Lease<CoordinationStore> lease = registry.lease()) {
-      return call.apply(lease.service(), Deadline.after(TIMEOUT));
+      return lease.call(store -> call.apply(store, Deadline.after(TIMEOUT)));
     }
   }
 

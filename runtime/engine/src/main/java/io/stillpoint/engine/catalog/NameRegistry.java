@@ -133,9 +133,7 @@ public final class NameRegistry {
   public Optional<TableRegistration> find(String account, String name, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       return lease
-          .service()
-          .keyValues()
-          .get(COLLECTION, key(account, name), deadline)
+          .call(store -> store.keyValues().get(COLLECTION, key(account, name), deadline))
           .map(NameRegistry::decode);
     }
   }
@@ -149,9 +147,7 @@ public final class NameRegistry {
   public List<TableRegistration> list(String account, String after, int limit, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       return lease
-          .service()
-          .keyValues()
-          .list(COLLECTION, key(account, after), limit, deadline)
+          .call(store -> store.keyValues().list(COLLECTION, key(account, after), limit, deadline))
           .stream()
           .map(NameRegistry::decode)
           .filter(row -> row.account().equals(account))
@@ -168,7 +164,9 @@ public final class NameRegistry {
       @Nullable TableRegistration after, int limit, Deadline deadline) {
     try (Lease<CoordinationStore> lease = lease()) {
       String afterKey = after == null ? "" : key(after.account(), after.name());
-      return lease.service().keyValues().list(COLLECTION, afterKey, limit, deadline).stream()
+      return lease
+          .call(store -> store.keyValues().list(COLLECTION, afterKey, limit, deadline))
+          .stream()
           .map(NameRegistry::decode)
           .toList();
     }

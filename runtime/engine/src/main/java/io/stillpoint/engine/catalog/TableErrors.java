@@ -45,8 +45,14 @@ public final class TableErrors {
             + ". End the migration with migration:finish or migration:abort in the server's shell.");
   }
 
-  /** Reports an operation that may have taken effect and that the poller will resolve. */
-  public static ServiceException outcomeUnknown(String operation, String table, String reason) {
+  /**
+   * Reports an operation that may have taken effect and that the poller will resolve.
+   *
+   * @param instance the instance that did not answer
+   * @param reason for the operator only
+   */
+  public static ServiceException outcomeUnknown(
+      String operation, String table, String instance, String reason) {
     String outcome =
         "The outcome of "
             + operation
@@ -56,6 +62,6 @@ public final class TableErrors {
     return new ServiceException(
         ErrorType.INTERNAL_SERVER_ERROR,
         outcome + " Cause: " + reason,
-        outcome + " " + ClientMessages.unavailable(reason));
+        outcome + " " + ClientMessages.unavailable(instance));
   }
 }

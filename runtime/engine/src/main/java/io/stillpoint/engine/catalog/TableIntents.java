@@ -31,15 +31,16 @@ public final class TableIntents {
   public Optional<TableIntent> begin(TableIntent intent, Deadline deadline) {
     try (Lease<CoordinationStore> lease = registry.lease()) {
       Intents.BeginResult result =
-          lease
-              .service()
-              .intents()
-              .begin(
-                  intent.key(),
-                  intent.scope(),
-                  intent.kind().operation(),
-                  intent.payload(),
-                  deadline);
+          lease.call(
+              store ->
+                  store
+                      .intents()
+                      .begin(
+                          intent.key(),
+                          intent.scope(),
+                          intent.kind().operation(),
+                          intent.payload(),
+                          deadline));
       // Only table intents use this scope, so the holder always decodes.
       return result instanceof Intents.BeginResult.Busy busy
           ? Optional.of(requireNonNull(TableIntent.of(busy.holder())))
@@ -57,7 +58,7 @@ public final class TableIntents {
   /** Returns the active intents of all servers, oldest first. */
   public List<TableIntent> active(Deadline deadline) {
     try (Lease<CoordinationStore> lease = registry.lease()) {
-      return lease.service().intents().active(deadline).stream()
+      return lease.call(store -> store.intents().active(deadline)).stream()
           .map(TableIntent::of)
           .filter(Objects::nonNull)
           .toList();

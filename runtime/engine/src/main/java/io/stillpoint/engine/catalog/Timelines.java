@@ -15,6 +15,7 @@ import io.stillpoint.engine.catalog.timeline.InstanceRecord;
 import io.stillpoint.engine.catalog.timeline.StampEntry;
 import io.stillpoint.engine.catalog.timeline.Timeline;
 import io.stillpoint.engine.catalog.timeline.Witness;
+import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.ServiceException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -238,7 +239,9 @@ public final class Timelines {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new TransientException("The instance '" + instance + "' is still being verified.");
+    throw InstanceFailure.attribute(
+        instance,
+        new TransientException("The instance '" + instance + "' is still being verified."));
   }
 
   private Target target(Lease<StorageEngine> lease) {

@@ -9,8 +9,6 @@ import io.stillpoint.api.error.UnsupportedException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +17,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The message of an exception is written for the operator. It often comes from a database driver
  * or the file system, and names hosts, schemas and paths. No filter could recognize all of those,
- * so clients get only text that was written for them, and otherwise just the instance's name.
+ * so clients get only text that was written for them, and otherwise just the name of the instance
+ * that an {@link InstanceFailure} records.
  */
 public final class ClientMessages {
   private static final Logger LOG = LoggerFactory.getLogger(ClientMessages.class);
+  private static final String UNAVAILABLE = " is unavailable or busy.";
   private static final String SEE_LOG = " See the server log.";
   private static final String CAUSE = " Cause: ";
-  private static final Pattern INSTANCE = Pattern.compile("[Ii]nstance '([A-Za-z0-9_-]{1,64})'");
 
   /** An outage fails every request in the same way, so each cause is logged once per interval. */
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -79,19 +78,18 @@ public final class ClientMessages {
     if (!(failure instanceof StorageException)) {
       return "Internal server error.";
     }
-    return failure instanceof TransientException
-        ? unavailable(Throwables.message(failure))
-        : instanceIn(Throwables.message(failure)) + " failed.";
+    String subject =
+        InstanceFailure.instanceOf(failure).map(ClientMessages::named).orElse("A backend instance");
+    return subject + (failure instanceof TransientException ? UNAVAILABLE : " failed.");
   }
 
-  /** Reduces a backend's reason for a temporary failure to the instance that it names. */
-  public static String unavailable(String reason) {
-    return instanceIn(reason) + " is unavailable or busy.";
+  /** Returns what a client is told about a temporary failure of an instance. */
+  public static String unavailable(String instance) {
+    return named(instance) + UNAVAILABLE;
   }
 
-  private static String instanceIn(String reason) {
-    Matcher named = INSTANCE.matcher(reason);
-    return named.find() ? "The backend instance '" + named.group(1) + "'" : "A backend instance";
+  private static String named(String instance) {
+    return "The backend instance '" + instance + "'";
   }
 
   private static synchronized boolean isNew(String cause) {

@@ -1,6 +1,8 @@
 package io.stillpoint.engine.backend.guard;
 
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.support.concurrent.ExpiryTimer;
 import java.time.Duration;
 import java.util.List;
@@ -55,11 +57,9 @@ public final class BackendMonitor {
     return writeFailures;
   }
 
-  /** Adds the instance's name to a backend's message, since clients learn nothing else from it. */
-  String withInstanceName(String reason) {
-    return reason.contains("nstance '" + instance + "'")
-        ? reason
-        : "Instance '" + instance + "': " + reason;
+  /** Returns a failure that carries the instance's name, which is all that clients learn of it. */
+  StorageException attribute(StorageException failure) {
+    return InstanceFailure.attribute(instance, failure);
   }
 
   RunningCall begin(String operation, Deadline deadline) {

@@ -50,11 +50,13 @@ public final class GuardedSnapshots implements SnapshotEngine {
   private <T> T guarded(String operation, Supplier<T> call) {
     try {
       return call.get();
-    } catch (StorageException | IllegalStateException | OutOfMemoryError e) {
+    } catch (StorageException e) {
+      throw monitor.attribute(e);
+    } catch (IllegalStateException | OutOfMemoryError e) {
       throw e;
     } catch (RuntimeException | Error e) {
       monitor.reportViolation("threw " + e + " in " + operation, e);
-      throw new InternalException("the backend failed in " + operation, e);
+      throw monitor.attribute(new InternalException("the backend failed in " + operation, e));
     }
   }
 

@@ -92,10 +92,10 @@ public final class GuardedStorage implements StorageEngine {
   private <T> T guarded(String operation, Supplier<T> call, boolean mutating, RunningCall running) {
     try {
       return call.get();
-    } catch (TransientException e) {
-      throw named(e);
-    } catch (StorageException | OutOfMemoryError e) {
-      // Not violations: the contract allows the first, and the second affects the whole process.
+    } catch (StorageException e) {
+      throw monitor.attribute(e);
+    } catch (OutOfMemoryError e) {
+      // Not a violation, because it affects the whole process.
       throw e;
     } catch (RuntimeException | Error e) {
       if (!running.wasCanceled()) {
@@ -105,14 +105,7 @@ public final class GuardedStorage implements StorageEngine {
     }
   }
 
-  private TransientException named(TransientException failure) {
-    String message = monitor.withInstanceName(Throwables.message(failure));
-    return message.equals(failure.getMessage())
-        ? failure
-        : new TransientException(message, failure);
-  }
-
-  /** Records the outcome of a commit, and returns it with the instance's name in its reason. */
+  /** Records the outcome of a commit, and returns it. */
   private CommitOutcome record(CommitOutcome outcome) {
     if (outcome instanceof CommitOutcome.Applied) {
       monitor.writeFailures().recordSuccess();
@@ -120,7 +113,6 @@ public final class GuardedStorage implements StorageEngine {
       monitor.writeFailures().recordFailure(unknown.reason());
     } else if (outcome instanceof CommitOutcome.Transient rejected) {
       monitor.writeFailures().recordFailure(rejected.reason());
-      return new CommitOutcome.Transient(monitor.withInstanceName(rejected.reason()));
     }
     return outcome;
   }
@@ -143,12 +135,13 @@ public final class GuardedStorage implements StorageEngine {
     }
   }
 
-  private static StorageException translate(
+  private StorageException translate(
       String operation, @Nullable Throwable cause, boolean mutating) {
     String message = "the backend failed in " + operation;
-    return mutating
-        ? new OutcomeUnknownException(message, cause)
-        : new InternalException(message, cause);
+    return monitor.attribute(
+        mutating
+            ? new OutcomeUnknownException(message, cause)
+            : new InternalException(message, cause));
   }
 
   /**
@@ -171,9 +164,9 @@ public final class GuardedStorage implements StorageEngine {
           Throwable cause = Stages.unwrap(failure);
           if (cause == null && result != null) {
             response.complete(result);
-          } else if (cause instanceof TransientException rejected) {
-            response.completeExceptionally(named(rejected));
-          } else if (cause instanceof StorageException || cause instanceof OutOfMemoryError) {
+          } else if (cause instanceof StorageException allowed) {
+            response.completeExceptionally(monitor.attribute(allowed));
+          } else if (cause instanceof OutOfMemoryError) {
             response.completeExceptionally(cause);
           } else {
             monitor.reportViolation("completed a " + operation + " with " + cause, cause);
@@ -202,8 +195,8 @@ public final class GuardedStorage implements StorageEngine {
       response.complete(unknown);
     } else {
       response.completeExceptionally(
-          new TransientException(
-              monitor.withInstanceName(
+          monitor.attribute(
+              new TransientException(
                   "The backend did not complete a read by its deadline. Send the request again.")));
     }
   }
@@ -214,7 +207,7 @@ public final class GuardedStorage implements StorageEngine {
       return response;
     }
     monitor.reportViolation(violation, null);
-    throw new InternalException("the backend " + violation);
+    throw monitor.attribute(new InternalException("the backend " + violation));
   }
 
   @Override

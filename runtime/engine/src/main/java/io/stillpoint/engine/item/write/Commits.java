@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -46,11 +47,12 @@ public final class Commits {
     }
   }
 
-  /** Converts a stale or transient outcome to an exception. */
-  static StorageException notApplied(CommitOutcome outcome) {
+  /** Converts a stale or transient outcome of a commit on an instance to an exception. */
+  static StorageException notApplied(String instance, CommitOutcome outcome) {
     return outcome instanceof CommitOutcome.Stale stale
         ? failure(stale)
-        : new TransientException(((CommitOutcome.Transient) outcome).reason());
+        : InstanceFailure.attribute(
+            instance, new TransientException(((CommitOutcome.Transient) outcome).reason()));
   }
 
   /** Converts a stale outcome to an exception. */

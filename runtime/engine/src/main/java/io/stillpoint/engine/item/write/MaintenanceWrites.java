@@ -32,6 +32,6 @@ public final class MaintenanceWrites {
     } else if (outcome instanceof CommitOutcome.Unknown unknown) {
       throw new OutcomeUnknownException(unknown.reason());
     }
-    throw Commits.notApplied(outcome);
+    throw Commits.notApplied(table.instance(), outcome);
   }
 }

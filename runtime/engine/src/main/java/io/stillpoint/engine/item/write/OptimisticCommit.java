@@ -286,7 +286,7 @@ final class OptimisticCommit {
     } else if (outcome instanceof CommitOutcome.Unknown unknown) {
       return CommitProof.require(storage, plan.batch(), unknown).thenApply(proved -> plan);
     }
-    throw Commits.notApplied(outcome);
+    throw Commits.notApplied(firstWrites.get(0).table().instance(), outcome);
   }
 
   /**

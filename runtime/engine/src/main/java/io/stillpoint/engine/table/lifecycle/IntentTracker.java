@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class IntentTracker {
   private static final Logger LOG = LoggerFactory.getLogger(IntentTracker.class);
 
+  private final NameRegistry registry;
   private final TableIntents intents;
   private final IntentTakeoverPolicy takeover;
   private final StepListener<TableLifecycle.Step> onStep;
@@ -47,6 +48,7 @@ final class IntentTracker {
   IntentTracker(
       NameRegistry registry, StepListener<TableLifecycle.Step> onStep, Duration takeoverDelay) {
     this.slow = new SlowWork<>(registry.clock());
+    this.registry = registry;
     this.intents = new TableIntents(registry);
     this.takeover = new IntentTakeoverPolicy(registry, takeoverDelay);
     this.onStep = onStep;
@@ -190,7 +192,7 @@ final class IntentTracker {
     } catch (StorageException | ServiceException e) {
       deferToPoller();
       throw TableErrors.outcomeUnknown(
-          intent.operation(), intent.definition().name(), Throwables.message(e));
+          intent.operation(), intent.definition().name(), registry.home(), Throwables.message(e));
     }
   }
 

@@ -100,7 +100,7 @@ final class TableAlteration {
     String name = intent.definition().name();
     String reason = "The backend instance '" + intent.instance() + "' did not finish in time.";
     if (unknown) {
-      throw TableErrors.outcomeUnknown(intent.operation(), name, reason);
+      throw TableErrors.outcomeUnknown(intent.operation(), name, intent.instance(), reason);
     }
     throw overtaken ? new StaleRevisionException(reason, 0) : notChanged(name, reason);
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
@@ -218,6 +219,17 @@ class OutcomesTest {
         response.message());
     assertEquals(1, storage.commits.get());
     assertEquals("{}", server.ok("GetItem", GET));
+  }
+
+  @Test
+  void namesTheCalledInstanceWhateverTheBackendSays() {
+    storage.onCommit =
+        (real, batch, deadline) -> {
+          throw new TransientException("Instance 'db-host-7' of instance 'local' is restarting");
+        };
+    assertEquals(
+        "The backend instance 'local' is unavailable or busy. See the server log.",
+        server.send("PutItem", PUT).message());
   }
 
   @Test

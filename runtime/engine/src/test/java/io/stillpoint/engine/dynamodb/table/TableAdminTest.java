@@ -165,7 +165,7 @@ class TableAdminTest {
           List.of("UNAVAILABLE", "UNAVAILABLE", "ACTIVE"),
           listed.stream().map(TableSummary::status).toList(),
           "only the unresponsive instance's tables are unavailable");
-      assertEquals("Instance 'far': 'far' does not respond", listed.get(1).problem());
+      assertEquals("'far' does not respond", listed.get(1).problem());
       assertEquals(1, waits.get(), "the listing waits for the instance only once");
     }
   }
