@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-1")
 class BackendCommandsTest {
   private static final BackendSummary LOCAL =
-      new BackendSummary("local", "sqlite", "sqlite 0.1.0", "SERVING", "", true, true, "key");
+      new BackendSummary(
+          "local", "sqlite", "sqlite 0.1.0", BackendSummary.Status.SERVING, "", true, true, "key");
   private static final BackendSummary BROKEN =
-      new BackendSummary("pg", "", "", "FAILED", "No route to host.", false, false, "");
+      new BackendSummary(
+          "pg", "", "", BackendSummary.Status.FAILED, "No route to host.", false, false, "");
 
   private static TestShell shell(Map<String, ?> results) {
     return new TestShell(TestShell.stub(Backends.class, results), TestShell.noBundles());

@@ -22,7 +22,7 @@ class PollerCommandsTest {
             "pg", "Music", Instant.EPOCH, "pid 7 psql", "t_1", "AccessShareLock", Optional.empty());
     PollerStatus status =
         new PollerStatus(
-            "WORKING",
+            PollerStatus.State.WORKING,
             3300,
             Optional.of(Instant.EPOCH),
             Duration.ofMillis(4),

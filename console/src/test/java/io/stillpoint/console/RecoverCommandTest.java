@@ -51,7 +51,8 @@ class RecoverCommandTest {
   @Test
   void failsAndNamesInstanceThatItCouldNotCheck() {
     instances.add(
-        new BackendSummary("pg", "postgres", "", "REFUSED", "A copy.", false, true, "key"));
+        new BackendSummary(
+            "pg", "postgres", "", BackendSummary.Status.REFUSED, "A copy.", false, true, "key"));
 
     String output = shell().assertFails("backend:recover --dry-run").output();
 

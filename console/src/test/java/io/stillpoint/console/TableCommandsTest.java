@@ -48,14 +48,21 @@ class TableCommandsTest {
             "1",
             "Music",
             "local",
-            "ACTIVE",
+            TableSummary.Status.ACTIVE,
             OptionalLong.of(1),
             OptionalLong.of(12),
             OptionalLong.of(3400),
             "");
     TableSummary orders =
         new TableSummary(
-            "1", "Orders", "pg", "UNAVAILABLE", UNKNOWN, UNKNOWN, UNKNOWN, "Connecting.");
+            "1",
+            "Orders",
+            "pg",
+            TableSummary.Status.UNAVAILABLE,
+            UNKNOWN,
+            UNKNOWN,
+            UNKNOWN,
+            "Connecting.");
     TestShell shell = shell(Map.of("list", List.of(music, orders)));
     assertEquals(
         """

@@ -10,10 +10,12 @@ import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.BackendSummary.Status;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.BundleState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -39,7 +41,11 @@ public final class BackendDiag extends ReadOnlyCommand {
 
   @Mixin OutputFormat output;
 
-  /** The findings. Configuration values are left out because they may be secrets. */
+  /**
+   * The findings, for display. Configuration values are left out because they may be secrets.
+   *
+   * @param status lists the status of each service that claims the instance name
+   */
   record Diagnosis(
       String instance,
       String status,
@@ -60,10 +66,11 @@ public final class BackendDiag extends ReadOnlyCommand {
 
   /** {@code registered} has several elements if several services claim the instance name. */
   private Diagnosis diagnose(BackendBundles bundles, List<BackendSummary> registered) {
-    String status =
+    List<Status> statuses =
         registered.isEmpty()
-            ? Instances.ABSENT
-            : Formats.names(registered.stream().map(BackendSummary::status).toList());
+            ? List.of(Status.ABSENT)
+            : registered.stream().map(BackendSummary::status).toList();
+    String status = Formats.names(statuses.stream().map(Status::name).toList());
     String reason =
         registered.stream()
             .map(BackendSummary::reason)
@@ -71,11 +78,7 @@ public final class BackendDiag extends ReadOnlyCommand {
             .findFirst()
             .orElse("");
     String advice =
-        reason.isEmpty()
-            ? "None. The instance is serving."
-            : status.equals("REFUSED")
-                ? "Follow the reason above. The server reloads changed files in etc/."
-                : "If this lasts, fix the cause above. The server retries automatically and reloads changed files in etc/.";
+        reason.isEmpty() ? "None. The instance is serving." : adviceForProblem(statuses);
     for (BackendBundle backend : bundles.all()) {
       for (ConfiguredInstance configured : bundles.configured(backend)) {
         if (configured.instance().equals(instance)) {
@@ -98,9 +101,15 @@ public final class BackendDiag extends ReadOnlyCommand {
         instance, status, reason, registered.get(0).bundle(), Optional.empty(), List.of(), advice);
   }
 
+  private static String adviceForProblem(List<Status> statuses) {
+    return statuses.equals(List.of(Status.REFUSED))
+        ? "Follow the reason above. The server reloads changed files in etc/."
+        : "If this lasts, fix the cause above. The server retries automatically and reloads changed files in etc/.";
+  }
+
   private static String adviceForAbsentInstance(
       BackendBundle backend, List<String> componentProblems) {
-    if (backend.state().equals("UNRESOLVED")) {
+    if (backend.state() == BundleState.UNRESOLVED) {
       return "The bundle requires a missing package. See log/stillpoint.log for its name.";
     }
     if (!backend.isActive()) {

@@ -45,7 +45,7 @@ public final class BackendInfo extends ReadOnlyCommand {
             .field("Instance", summary.instance())
             .field("Backend", summary.backend())
             .field("Bundle", summary.bundle())
-            .field("Status", summary.status())
+            .field("Status", summary.status().name())
             .field("Reason", summary.reason())
             .field("Home instance", Formats.yesNo(summary.home()))
             .field("Durable", Formats.yesNo(summary.durable()))

@@ -35,11 +35,12 @@ public final class BackendList extends ReadOnlyCommand {
     TextTable table = new TextTable("INSTANCE", "BACKEND", "STATUS", "HOME", "DURABLE", "BUNDLE");
     TextTable reasons = TextTable.fields();
     for (BackendSummary row : instances) {
-      String durable = row.status().equals(Instances.ABSENT) ? "" : Formats.yesNo(row.durable());
+      String durable =
+          row.status() == BackendSummary.Status.ABSENT ? "" : Formats.yesNo(row.durable());
       table.row(
           row.instance(),
           row.backend(),
-          row.status(),
+          row.status().name(),
           row.home() ? "yes" : "",
           durable,
           row.bundle());

@@ -42,8 +42,16 @@ public final class BackendQuarantine extends ShellCommand {
 
   @Mixin OutputFormat output;
 
+  enum State {
+    /** The instance has violated the storage contract, but keeps serving. */
+    MONITORED,
+    QUARANTINED,
+    /** The file in deploy/ was not installed. */
+    REJECTED
+  }
+
   /** An instance with violations, or a rejected file. */
-  record Row(String name, String state, int failures, Duration remaining, String cause) {}
+  record Row(String name, State state, int failures, Duration remaining, String cause) {}
 
   @Override
   protected boolean isReadOnly() {
@@ -59,12 +67,12 @@ public final class BackendQuarantine extends ShellCommand {
     }
     List<Row> rows = new ArrayList<>();
     for (QuarantineSummary entry : quarantine.list()) {
-      String state = entry.remaining().isZero() ? "MONITORED" : "QUARANTINED";
+      State state = entry.remaining().isZero() ? State.MONITORED : State.QUARANTINED;
       String cause = "The instance " + entry.cause() + ".";
       rows.add(new Row(entry.instance(), state, entry.failures(), entry.remaining(), cause));
     }
     for (RejectedFile file : require(pluginService).rejectedFiles()) {
-      rows.add(new Row("deploy/" + file.name(), "REJECTED", 1, Duration.ZERO, file.reason()));
+      rows.add(new Row("deploy/" + file.name(), State.REJECTED, 1, Duration.ZERO, file.reason()));
     }
     return output.render(rows, BackendQuarantine::format);
   }
@@ -73,7 +81,8 @@ public final class BackendQuarantine extends ShellCommand {
     TextTable table = new TextTable("NAME", "STATE", "#FAILURES", "#TIME LEFT", "CAUSE");
     for (Row row : rows) {
       String remaining = row.remaining().isZero() ? "" : Formats.duration(row.remaining());
-      table.row(row.name(), row.state(), Formats.count(row.failures()), remaining, row.cause());
+      table.row(
+          row.name(), row.state().name(), Formats.count(row.failures()), remaining, row.cause());
     }
     return rows.isEmpty()
         ? "No backend failures and no rejected files in deploy/."

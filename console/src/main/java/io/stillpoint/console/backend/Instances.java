@@ -24,9 +24,6 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = Instances.class)
 public final class Instances {
-  /** The status of an instance that is configured but has not registered with the engine. */
-  static final String ABSENT = "ABSENT";
-
   @Reference volatile Optional<Backends> backendService;
   @Reference volatile Optional<BackendBundles> bundleService;
 
@@ -66,7 +63,7 @@ public final class Instances {
 
   /** Returns whether the instance is serving and reports no problem. */
   public static boolean isHealthy(BackendSummary instance) {
-    return instance.status().equals("SERVING") && instance.reason().isEmpty();
+    return instance.status() == BackendSummary.Status.SERVING && instance.reason().isEmpty();
   }
 
   /** Returns a backend's bundle, or fails the command with the list of installed backends. */
@@ -114,6 +111,13 @@ public final class Instances {
   private static BackendSummary absent(
       ConfiguredInstance configured, String backend, String bundle, String reason) {
     return new BackendSummary(
-        configured.instance(), backend, bundle, ABSENT, reason, false, false, "");
+        configured.instance(),
+        backend,
+        bundle,
+        BackendSummary.Status.ABSENT,
+        reason,
+        false,
+        false,
+        "");
   }
 }

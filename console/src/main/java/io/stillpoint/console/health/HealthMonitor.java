@@ -98,13 +98,19 @@ public final class HealthMonitor implements Servers.HealthSource {
         run(tags -> true, Duration.ZERO, MONITORING_TIMEOUT).stream()
             .filter(result -> !result.ok())
             .toList();
-    return new Servers.Health(
+    CheckResult.Status worst =
         bad.stream()
             .map(CheckResult::status)
             .max(Comparator.naturalOrder())
-            .orElse(CheckResult.Status.OK)
-            .name(),
-        bad.stream().map(result -> result.check() + ": " + result.detail()).toList());
+            .orElse(CheckResult.Status.OK);
+    Servers.Status status =
+        switch (worst) {
+          case OK -> Servers.Status.OK;
+          case WARNING -> Servers.Status.WARNING;
+          case FAILED -> Servers.Status.FAILED;
+        };
+    return new Servers.Health(
+        status, bad.stream().map(result -> result.check() + ": " + result.detail()).toList());
   }
 
   private List<CheckResult> run(

@@ -28,7 +28,7 @@ public final class InstancesCheck implements HealthCheck {
     for (BackendSummary row : instances.list()) {
       String detail =
           row.reason().isEmpty()
-              ? row.status()
+              ? row.status().name()
               : row.reason() + " See backend:diag " + row.instance() + ".";
       log.add(
           new ResultLog.Entry(

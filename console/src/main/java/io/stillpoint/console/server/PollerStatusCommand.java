@@ -62,7 +62,7 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
 
   private static TextTable overview(PollerStatus status) {
     return TextTable.fields()
-        .field("State", Formats.words(status.state()))
+        .field("State", Formats.words(status.state().name()))
         .field("Checks since startup", Formats.count(status.passes()))
         .field("Last check", status.lastPass().map(Formats::time).orElse("never"))
         .field("Last check duration", Formats.duration(status.lastPassDuration()))

@@ -52,7 +52,7 @@ public final class ServerList extends ReadOnlyCommand {
           server.host(),
           server.address(),
           server.version(),
-          server.health(),
+          server.health().name(),
           Formats.time(server.lastContact()),
           server.self()
               ? Formats.count(server.bundles().size())

@@ -42,7 +42,7 @@ public final class TableList extends ReadOnlyCommand {
       text.row(
           singleAccount ? table.name() : table.account() + "/" + table.name(),
           table.instance(),
-          table.status(),
+          table.status().name(),
           Formats.count(table.indexes()),
           Formats.count(table.items()),
           Formats.bytes(table.bytes()),

@@ -44,7 +44,7 @@ public final class TableOrphans extends ReadOnlyCommand {
     List<OrphanSummary> rows = new ArrayList<>(require(tableService).orphans());
     // The engine does not search a rejected instance, and does not know one whose bundle is down.
     for (BackendSummary instance : instances.list()) {
-      if (!instance.status().equals("SERVING")
+      if (instance.status() != BackendSummary.Status.SERVING
           && rows.stream().noneMatch(row -> row.instance().equals(instance.instance()))) {
         rows.add(
             new OrphanSummary(

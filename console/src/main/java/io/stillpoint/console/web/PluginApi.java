@@ -11,6 +11,7 @@ import io.stillpoint.plugins.PluginActivity;
 import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.plugins.TrustMode;
 import io.stillpoint.support.audit.Actor;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -66,12 +67,12 @@ public final class PluginApi {
         plugins.activity(),
         require(quarantineService).list(),
         plugins.rejectedFiles(),
-        plugins.trust(),
+        plugins.trust().label(),
         mayUploadByDefault());
   }
 
   private boolean mayUploadByDefault() {
-    return require(pluginService).trust().equals("signed");
+    return require(pluginService).trust() == TrustMode.SIGNED;
   }
 
   /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */

@@ -30,7 +30,12 @@ final class Router implements AdminServer.Handler {
 
   record Viewer(Optional<String> user, boolean mayRead, boolean itemExplorer) {}
 
-  record HealthReport(String status, List<CheckResult> checks) {}
+  record HealthReport(Status status, List<CheckResult> checks) {
+    enum Status {
+      UP,
+      DOWN
+    }
+  }
 
   Router(
       MonitoringApi monitoring,
@@ -117,7 +122,9 @@ final class Router implements AdminServer.Handler {
               ? results.stream().map(CheckResult::withoutDetail).toList()
               : List.of();
     }
-    exchange.sendJson(up ? 200 : 503, new HealthReport(up ? "UP" : "DOWN", results));
+    exchange.sendJson(
+        up ? 200 : 503,
+        new HealthReport(up ? HealthReport.Status.UP : HealthReport.Status.DOWN, results));
   }
 
   private void sendMetrics(WebExchange exchange) throws IOException {

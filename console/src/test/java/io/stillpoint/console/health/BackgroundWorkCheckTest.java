@@ -24,7 +24,7 @@ class BackgroundWorkCheckTest {
       List<Operation> operations, List<Drop> drops, String text) {
     PollerStatus status =
         new PollerStatus(
-            "WORKING",
+            PollerStatus.State.WORKING,
             1,
             Optional.empty(),
             Duration.ZERO,

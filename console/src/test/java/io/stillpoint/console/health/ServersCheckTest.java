@@ -3,6 +3,7 @@ package io.stillpoint.console.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import java.time.Instant;
 import java.util.List;
@@ -17,14 +18,14 @@ class ServersCheckTest {
 
   @Test
   void warnsOfSilentServerForOneHour() {
-    List<Summary> others = List.of(server("a1", "WARNING"), server("b2", "UNREACHABLE"));
+    List<Summary> others = List.of(server("a1", Status.WARNING), server("b2", Status.UNREACHABLE));
     Result result = ServersCheck.check(others, CONTACT.plusSeconds(3599));
     assertEquals(Result.Status.WARN, result.getStatus());
     assertTrue(result.iterator().next().getMessage().endsWith(": b2 on host"), result::toString);
     assertTrue(ServersCheck.check(others, CONTACT.plusSeconds(3601)).isOk());
   }
 
-  private static Summary server(String id, String health) {
+  private static Summary server(String id, Status health) {
     return new Summary(
         id, "host", "", "1.0", Map.of(), health, List.of(), List.of(), CONTACT, false);
   }

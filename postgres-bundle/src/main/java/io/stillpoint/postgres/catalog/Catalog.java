@@ -22,14 +22,8 @@ final class Catalog {
   /** The columns that {@link #table} reads. */
   static final String COLUMNS = "id, account, name, revision, state, spaces, document";
 
-  /**
-   * The state of a row that only reserves a table's ID and name. Lookups treat such a table as
-   * absent.
-   */
-  static final String CREATING = "CREATING";
-
   private static final String SELECT =
-      "SELECT " + COLUMNS + " FROM tables WHERE state <> '" + CREATING + "'";
+      "SELECT " + COLUMNS + " FROM tables WHERE state <> '" + RowState.CREATING + "'";
 
   private Catalog() {}
 
@@ -140,7 +134,9 @@ final class Catalog {
   /** Turns the table's fence into a deleted-table record. */
   static void markFenceDeleted(Session session, TableId id) throws SQLException {
     session.update(
-        "UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?", Fence.GONE, id.value());
+        "UPDATE fence SET state = ?, spaces = '{}' WHERE table_id = ?",
+        RowState.GONE.name(),
+        id.value());
   }
 
   /** Queues relations for the poller to drop after the delay. */

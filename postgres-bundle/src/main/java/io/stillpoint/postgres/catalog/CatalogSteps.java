@@ -57,7 +57,7 @@ final class CatalogSteps {
             created.account(),
             created.name(),
             created.revision(),
-            Catalog.CREATING,
+            RowState.CREATING.name(),
             Catalog.spaces(session, created),
             created.document());
     if (transactionId.isPresent()) {
@@ -83,7 +83,7 @@ final class CatalogSteps {
     String sql =
         "UPDATE tables SET state = state WHERE id = ? AND state = ?"
             + " RETURNING id, account, name, revision, 'LIVE', spaces, document";
-    return session.find(sql, Catalog::table, id.value(), Catalog.CREATING).orElse(null);
+    return session.find(sql, Catalog::table, id.value(), RowState.CREATING.name()).orElse(null);
   }
 
   /** Marks the table LIVE once its relations exist. */
@@ -102,7 +102,9 @@ final class CatalogSteps {
     String sql = "DELETE FROM tables" + WHERE_UNCHANGED + " AND xmin::text = ?";
     // No xmin is empty, so a resumed creation deletes nothing.
     String xmin = Objects.requireNonNullElse(creation.transactionId(), "");
-    if (session.update(sql, created.id().value(), created.revision(), Catalog.CREATING, xmin) == 0
+    if (session.update(
+                sql, created.id().value(), created.revision(), RowState.CREATING.name(), xmin)
+            == 0
         && transition(session, created, TableState.DELETING)) {
       scheduleDrop(session, created.id(), 0);
     }
@@ -113,12 +115,12 @@ final class CatalogSteps {
       throws SQLException {
     String sql = "UPDATE tables SET state = ?" + WHERE_UNCHANGED;
     UUID id = created.id().value();
-    return session.update(sql, state.name(), id, created.revision(), Catalog.CREATING) == 1;
+    return session.update(sql, state.name(), id, created.revision(), RowState.CREATING.name()) == 1;
   }
 
   /** Removes the row of a creation that the data database has permanently rejected. */
   static Void removeReservation(Session session, StoredTable created) throws SQLException {
-    remove(session, created, Catalog.CREATING);
+    remove(session, created, RowState.CREATING);
     return null;
   }
 
@@ -154,15 +156,15 @@ final class CatalogSteps {
 
   /** Removes a DELETING table's row after its data has been dropped. */
   static Void endDeletion(Session session, StoredTable deleting) throws SQLException {
-    if (remove(session, deleting, TableState.DELETING.name())) {
+    if (remove(session, deleting, RowState.DELETING)) {
       session.update("DELETE FROM reclaim WHERE table_id = ?", deleting.id().value());
     }
     return null;
   }
 
-  private static boolean remove(Session session, StoredTable table, String state)
+  private static boolean remove(Session session, StoredTable table, RowState state)
       throws SQLException {
     String sql = "DELETE FROM tables" + WHERE_UNCHANGED;
-    return session.update(sql, table.id().value(), table.revision(), state) == 1;
+    return session.update(sql, table.id().value(), table.revision(), state.name()) == 1;
   }
 }

@@ -23,17 +23,18 @@ final class DataSteps {
    * fence.
    */
   static boolean create(Session session, StoredTable created) throws SQLException {
-    if (insertFence(session, created, created.state().name())) {
+    if (insertFence(session, created, RowState.of(created.state()))) {
       TableDdl.createRelations(session, created);
       return true;
     }
     return Fence.find(session, created.id()).admits(created.at());
   }
 
-  private static boolean insertFence(Session session, StoredTable table, String state)
+  private static boolean insertFence(Session session, StoredTable table, RowState state)
       throws SQLException {
     Array spaces = Catalog.spaces(session, table);
-    return session.update(Fence.INSERT, table.id().value(), table.revision(), state, spaces) == 1;
+    return session.update(Fence.INSERT, table.id().value(), table.revision(), state.name(), spaces)
+        == 1;
   }
 
   /** Locks and returns the fence. Its state is null if the table does not exist. */
@@ -80,7 +81,7 @@ final class DataSteps {
       Session session, StoredTable deleting, long delayMillis, Runnable beforeDrop)
       throws SQLException {
     Fence fence = lockFence(session, deleting.id());
-    if (fence.state() == null && !insertFence(session, deleting, Fence.GONE)) {
+    if (fence.state() == null && !insertFence(session, deleting, RowState.GONE)) {
       // Either a deleted-table record exists, or a delayed creation inserted the fence
       // concurrently.
       fence = lockFence(session, deleting.id());

@@ -51,7 +51,7 @@ public final class DefinitionLock implements AutoCloseable {
     session.begin();
     String sql =
         "SELECT id FROM tables WHERE account = ? AND name = ? AND state <> '"
-            + Catalog.CREATING
+            + RowState.CREATING
             + "' FOR SHARE";
     TableId id = session.find(sql, Catalog::id, account, name).orElse(null);
     if (id != null) {

@@ -21,8 +21,6 @@ import java.sql.SQLException;
  * @param state the current state, or null if the table does not exist
  */
 public record Fence(TableId table, long revision, TableState state) {
-  /** The stored state of a deleted-table record. */
-  static final String GONE = "GONE";
 
   /** The columns that {@link #of} reads. The statement must use the alias {@code f}. */
   public static final String COLUMNS = "f.revision, f.state";
@@ -39,7 +37,7 @@ public record Fence(TableId table, long revision, TableState state) {
   /** Reads a fence from two consecutive columns, starting at {@code column}. */
   public static Fence of(TableId table, ResultSet row, int column) throws SQLException {
     String state = row.getString(column + 1);
-    return state == null || state.equals(GONE)
+    return state == null || RowState.valueOf(state) == RowState.GONE
         ? none(table)
         : new Fence(table, row.getLong(column), TableState.valueOf(state));
   }

@@ -137,7 +137,7 @@ public final class Orphans {
     String sql =
         "INSERT INTO tables (id, account, name, revision, state, spaces, document)"
             + " VALUES (?, '', ?, 0, ?, '{}', '') ON CONFLICT DO NOTHING";
-    return session.update(sql, table.value(), table.toString(), Catalog.CREATING) == 1;
+    return session.update(sql, table.value(), table.toString(), RowState.CREATING.name()) == 1;
   }
 
   private static List<String> drop(Session session, TableId table, List<String> names)
@@ -151,7 +151,7 @@ public final class Orphans {
         "INSERT INTO fence VALUES (?, 0, ?, '{}') ON CONFLICT (table_id)"
             + " DO UPDATE SET state = excluded.state, spaces = excluded.spaces",
         table.value(),
-        Fence.GONE);
+        RowState.GONE.name());
     return existing;
   }
 }

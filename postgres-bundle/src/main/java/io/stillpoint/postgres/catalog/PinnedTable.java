@@ -25,7 +25,7 @@ public record PinnedTable(StoredTable table, String marker) {
         "SELECT "
             + Catalog.COLUMNS
             + ", pg_current_snapshot()::text FROM tables WHERE account = ? AND name = ? AND state <> '"
-            + Catalog.CREATING
+            + RowState.CREATING
             + "'";
     return session
         .find(sql, row -> new PinnedTable(Catalog.table(row), row.getString(8)), account, name)

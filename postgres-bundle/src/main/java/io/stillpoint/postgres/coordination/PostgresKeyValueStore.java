@@ -8,6 +8,7 @@ import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.coordination.Retention;
 import io.stillpoint.support.coordination.RevisionSql;
+import io.stillpoint.support.coordination.RevisionSql.Action;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,8 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
         .get()
         .write(
             session -> {
-              long revision = RevisionSql.appendToLedger(session, collection, key, "create", PURGE);
+              long revision =
+                  RevisionSql.appendToLedger(session, collection, key, Action.CREATE, PURGE);
               int rows = session.update(CREATE, collection, key, revision, value);
               requireWritten(session, rows, collection, key);
               return new VersionedRow(collection, key, revision, value);
@@ -79,7 +81,8 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
         .get()
         .write(
             session -> {
-              long revision = RevisionSql.appendToLedger(session, collection, key, "update", PURGE);
+              long revision =
+                  RevisionSql.appendToLedger(session, collection, key, Action.UPDATE, PURGE);
               int rows = session.update(UPDATE, revision, value, collection, key, expectedRevision);
               requireWritten(session, rows, collection, key);
               return new VersionedRow(collection, key, revision, value);
@@ -93,7 +96,7 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
         .get()
         .write(
             session -> {
-              RevisionSql.appendToLedger(session, collection, key, "delete", PURGE);
+              RevisionSql.appendToLedger(session, collection, key, Action.DELETE, PURGE);
               int rows = session.update(DELETE, collection, key, expectedRevision);
               requireWritten(session, rows, collection, key);
               return null;

@@ -78,7 +78,10 @@ public final class SqlErrors {
     return UNDEFINED_TABLE.equals(state(e));
   }
 
-  /** Returns whether one of the schema's fixed relations is missing, as it is during a restore. */
+  /**
+   * Returns whether one of the schema's fixed relations is missing, as it is during a restore. For
+   * this SQLSTATE, PostgreSQL names the relation only in the message.
+   */
   static boolean isSchemaIncomplete(SQLException e) {
     return isUndefinedRelation(e) && !DATA_RELATION.matcher(String.valueOf(e.getMessage())).find();
   }

@@ -27,6 +27,24 @@ final class OutcomeResolver {
   /** The time allowed for each search for evidence, even after the group's deadline. */
   private static final Duration RESOLVE_TIMEOUT = Duration.ofMillis(300);
 
+  /** The documented results of PostgreSQL's function {@code pg_xact_status}. */
+  private enum TransactionStatus {
+    IN_PROGRESS,
+    COMMITTED,
+    ABORTED,
+    /** The transaction is too old for PostgreSQL to remember. */
+    UNKNOWN;
+
+    static TransactionStatus parse(String result) {
+      return switch (Objects.requireNonNullElse(result, "")) {
+        case "in progress" -> IN_PROGRESS;
+        case "committed" -> COMMITTED;
+        case "aborted" -> ABORTED;
+        default -> UNKNOWN;
+      };
+    }
+  }
+
   private final Database database;
   private final List<PendingBatch> group;
   private final String reason;
@@ -74,23 +92,23 @@ final class OutcomeResolver {
         groupDeadline.remainingNanos() > RESOLVE_TIMEOUT.toNanos()
             ? groupDeadline
             : Deadline.after(RESOLVE_TIMEOUT);
-    String status = "in progress";
+    TransactionStatus status = TransactionStatus.IN_PROGRESS;
     try {
-      while ("in progress".equals(status) && !deadline.hasPassed()) {
+      while (status == TransactionStatus.IN_PROGRESS && !deadline.hasPassed()) {
         status = database.read(session -> status(session, transaction), deadline);
       }
     } catch (StorageException e) {
       return false;
     }
-    return "aborted".equals(status);
+    return status == TransactionStatus.ABORTED;
   }
 
-  private static String status(Session session, String transaction) throws SQLException {
+  private static TransactionStatus status(Session session, String transaction) throws SQLException {
     try (PreparedStatement select =
         session.prepare("SELECT pg_xact_status(?::xid8) FROM pg_sleep(0.01)")) {
       select.setString(1, transaction);
       try (ResultSet rows = select.executeQuery()) {
-        return rows.next() ? rows.getString(1) : null;
+        return TransactionStatus.parse(rows.next() ? rows.getString(1) : null);
       }
     }
   }

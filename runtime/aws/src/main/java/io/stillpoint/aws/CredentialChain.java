@@ -69,7 +69,10 @@ final class CredentialChain {
     }
   }
 
-  /** Shortens the default chain's report by the providers that only lack their variables. */
+  /**
+   * Shortens the default chain's report by the providers that only lack their variables. The SDK
+   * offers these reasons only as text, and nothing but the message depends on the result.
+   */
   private static String withoutUnsetProviders(String report) {
     return Stream.of(
             report.replaceFirst("(?s)^.*?\\]\\) : \\[(.*)]$", "$1").split(", (?=\\w+Provider\\()"))

@@ -38,15 +38,14 @@ public record BackendBundle(String backend, String pid, Bundle bundle) {
     return bundle.getSymbolicName() + " " + bundle.getVersion();
   }
 
-  /** Returns the bundle state, for display. */
-  public String state() {
+  public BundleState state() {
     return switch (bundle.getState()) {
-      case Bundle.ACTIVE -> "ACTIVE";
-      case Bundle.STARTING -> "STARTING";
-      case Bundle.STOPPING -> "STOPPING";
-      case Bundle.RESOLVED -> "STOPPED";
-      case Bundle.INSTALLED -> "UNRESOLVED";
-      default -> "UNINSTALLED";
+      case Bundle.ACTIVE -> BundleState.ACTIVE;
+      case Bundle.STARTING -> BundleState.STARTING;
+      case Bundle.STOPPING -> BundleState.STOPPING;
+      case Bundle.RESOLVED -> BundleState.STOPPED;
+      case Bundle.INSTALLED -> BundleState.UNRESOLVED;
+      default -> BundleState.UNINSTALLED;
     };
   }
 

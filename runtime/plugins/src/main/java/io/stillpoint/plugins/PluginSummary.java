@@ -7,12 +7,16 @@ import java.util.Optional;
  * Describes an installed bundle or a jar. Its author chose the texts, so they may be hostile.
  *
  * @param bundle the symbolic name
- * @param state as {@link BackendBundle#state}; empty for a jar
+ * @param state empty for a jar
  * @param signers the certificates whose valid signatures cover every entry, trusted or not; empty
  *     while a change prevents their verification
  */
 public record PluginSummary(
-    String backend, String bundle, String version, String state, Optional<List<Signer>> signers) {
+    String backend,
+    String bundle,
+    String version,
+    Optional<BundleState> state,
+    Optional<List<Signer>> signers) {
   /** A certificate's distinguished name, and its SHA-256 in lowercase hexadecimal. */
   public record Signer(String subject, String sha256) {}
 }

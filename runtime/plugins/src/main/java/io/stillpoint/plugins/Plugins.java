@@ -66,8 +66,8 @@ public interface Plugins {
   /** Returns the latest changes since the server started, newest first. Does not block. */
   List<PluginActivity> activity();
 
-  /** Returns the trust policy: {@code any}, {@code pinned}, {@code signed} or {@code invalid}. */
-  String trust();
+  /** Reads which jars the trust policy accepts now. */
+  TrustMode trust();
 
   /** Returns the rejected changes to {@code deploy/}, ordered by file name. */
   List<RejectedFile> rejectedFiles();

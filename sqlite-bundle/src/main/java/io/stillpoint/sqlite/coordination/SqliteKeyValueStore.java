@@ -8,6 +8,7 @@ import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.support.coordination.Retention;
 import io.stillpoint.support.coordination.RevisionSql;
+import io.stillpoint.support.coordination.RevisionSql.Action;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -48,19 +49,19 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
   @Override
   public VersionedRow create(String collection, String key, Bytes value, Deadline deadline) {
     return new VersionedRow(
-        collection, key, write(collection, key, 0, value, "create", deadline), value);
+        collection, key, write(collection, key, 0, value, Action.CREATE, deadline), value);
   }
 
   @Override
   public VersionedRow update(
       String collection, String key, long expectedRevision, Bytes value, Deadline deadline) {
-    long revision = write(collection, key, expectedRevision, value, "update", deadline);
+    long revision = write(collection, key, expectedRevision, value, Action.UPDATE, deadline);
     return new VersionedRow(collection, key, revision, value);
   }
 
   @Override
   public void delete(String collection, String key, long expectedRevision, Deadline deadline) {
-    write(collection, key, expectedRevision, null, "delete", deadline);
+    write(collection, key, expectedRevision, null, Action.DELETE, deadline);
   }
 
   /**
@@ -70,7 +71,7 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
    * @param value null to delete the row
    */
   private long write(
-      String collection, String key, long expected, Bytes value, String action, Deadline deadline) {
+      String collection, String key, long expected, Bytes value, Action action, Deadline deadline) {
     WriteResult result =
         database.get().write(c -> replace(c, collection, key, expected, value, action), deadline);
     if (!result.accepted()) {
@@ -85,10 +86,10 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
       String key,
       long expected,
       Bytes value,
-      String action)
+      Action action)
       throws SQLException {
     long revision = RevisionSql.revision(connection, collection, key);
-    if (revision != expected || (revision == 0 && !action.equals("create"))) {
+    if (revision != expected || (revision == 0 && action != Action.CREATE)) {
       return new WriteResult(false, revision);
     }
     long next = RevisionSql.appendToLedger(connection, collection, key, action, PURGE);

@@ -89,6 +89,7 @@ record PageQuery(String table, Relation relation, PageOrder order) {
     return usable.contains(true) && !needsSort(connection, relation);
   }
 
+  /** SQLite describes a query plan only as text. */
   private static boolean needsSort(Connection connection, Relation relation) throws SQLException {
     String sql =
         "EXPLAIN QUERY PLAN SELECT rowid, k, w, v FROM "

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,13 @@ public final class RevisionSql {
   static final String SELECT = "SELECT collection, key, revision, value FROM revisions";
 
   private RevisionSql() {}
+
+  /** What happened to a row. The ledger stores these names in lowercase. */
+  public enum Action {
+    CREATE,
+    UPDATE,
+    DELETE
+  }
 
   /** Implements {@link VersionedKeyValueStore#get}. */
   public static Optional<VersionedRow> get(SqlSession session, String collection, String key)
@@ -44,11 +52,10 @@ public final class RevisionSql {
   /**
    * Records a write in the ledger and returns its revision.
    *
-   * @param action {@code create}, {@code update} or {@code delete}
    * @param purge the statement that applies {@link Retention} to the ledger; it runs when due
    */
   public static long appendToLedger(
-      SqlSession session, String collection, String key, String action, String purge)
+      SqlSession session, String collection, String key, Action action, String purge)
       throws SQLException {
     long revision =
         session
@@ -58,7 +65,7 @@ public final class RevisionSql {
                 row -> row.getLong(1),
                 collection,
                 key,
-                action)
+                action.name().toLowerCase(Locale.ROOT))
             .orElseThrow();
     if (revision % Retention.LEDGER_PURGE_INTERVAL == 0) {
       session.update(purge);

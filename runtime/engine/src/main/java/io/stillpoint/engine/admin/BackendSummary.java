@@ -8,8 +8,6 @@ import java.util.Objects;
  * @param instance the instance name
  * @param backend the backend name, such as {@code sqlite}
  * @param bundle the symbolic name and version of the providing bundle
- * @param status {@code CONNECTING}, {@code SERVING} or {@code FAILED} as reported by the backend,
- *     or {@code REFUSED} if the engine rejected the instance. It is CONNECTING until admitted
  * @param reason the instance's current problem, or empty
  * @param home whether this instance holds the metadata store
  * @param durable whether acknowledged writes survive a restart
@@ -20,11 +18,24 @@ public record BackendSummary(
     String instance,
     String backend,
     String bundle,
-    String status,
+    Status status,
     String reason,
     boolean home,
     boolean durable,
     String scanOrder) {
+  /** Whether an instance serves requests. The names appear in the shell and in JSON. */
+  public enum Status {
+    /** The backend has not reached its database, or the engine has not admitted it yet. */
+    CONNECTING,
+    SERVING,
+    /** The backend reports a problem that an operator must fix. */
+    FAILED,
+    /** The engine keeps the instance out of service until an operator acts. */
+    REFUSED,
+    /** The instance is configured, but not registered. {@link Backends} never lists these. */
+    ABSENT
+  }
+
   public BackendSummary {
     Objects.requireNonNull(instance, "instance");
     Objects.requireNonNull(backend, "backend");

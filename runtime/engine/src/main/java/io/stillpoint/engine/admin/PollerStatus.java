@@ -9,7 +9,6 @@ import java.util.Optional;
 /**
  * Reports the poller's activity since the engine started, and its pending work.
  *
- * @param state {@code WORKING} during a pass or while work is pending, otherwise {@code IDLE}
  * @param passes the number of reconciliation passes started
  * @param lastPass the start time of the latest pass
  * @param lastPassDuration the duration of the latest completed pass
@@ -21,7 +20,7 @@ import java.util.Optional;
  * @param problem the reason why the operations could not be listed, or empty
  */
 public record PollerStatus(
-    String state,
+    State state,
     long passes,
     Optional<Instant> lastPass,
     Duration lastPassDuration,
@@ -31,6 +30,13 @@ public record PollerStatus(
     List<Backfill> backfills,
     List<Drop> drops,
     String problem) {
+  /** Whether the poller has anything to do. */
+  public enum State {
+    IDLE,
+    /** A pass is running, or work is pending. */
+    WORKING
+  }
+
   public PollerStatus {
     wakes = Map.copyOf(wakes);
     operations = List.copyOf(operations);

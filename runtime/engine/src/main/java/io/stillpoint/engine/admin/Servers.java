@@ -11,6 +11,15 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Servers {
+  /** The worst result of a server's health checks. Servers store these names in their reports. */
+  enum Status {
+    OK,
+    WARNING,
+    FAILED,
+    /** The server has not reported for a minute. */
+    UNREACHABLE
+  }
+
   /**
    * Describes a server as it last reported itself.
    *
@@ -18,7 +27,6 @@ public interface Servers {
    * @param host the name of the machine
    * @param address the URL on which the endpoint listens; empty if it does not
    * @param bundles the version of each bundle, by symbolic name
-   * @param health OK, WARNING or FAILED; UNREACHABLE after a minute without contact
    * @param findings the health checks that are not OK, with their details
    * @param masterKeys the fingerprints of the master keys that the server can read
    * @param lastContact by that server's clock
@@ -30,22 +38,20 @@ public interface Servers {
       String address,
       String version,
       Map<String, String> bundles,
-      String health,
+      Status health,
       List<String> findings,
       List<String> masterKeys,
       Instant lastContact,
       boolean self) {
-    /** The health of a server that has stopped reporting. */
-    public static final String UNREACHABLE = "UNREACHABLE";
 
     /** Returns whether the server has stopped reporting without shutting down. */
     public boolean isUnreachable() {
-      return health.equals(UNREACHABLE);
+      return health == Status.UNREACHABLE;
     }
   }
 
   /** The result of a server's health checks, with the values that {@link Summary} describes. */
-  record Health(String status, List<String> findings) {}
+  record Health(Status status, List<String> findings) {}
 
   /** The service from which a server learns its own health. May block for a few seconds. */
   interface HealthSource {

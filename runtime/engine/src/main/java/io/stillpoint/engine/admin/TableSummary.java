@@ -7,8 +7,6 @@ import java.util.OptionalLong;
  *
  * @param account the 12-digit ID of the owning account
  * @param instance the backend instance that holds the table
- * @param status DynamoDB's TableStatus, {@code NEEDS_RECOVERY} if its instance contradicts the name
- *     registry, or {@code UNAVAILABLE} if the table cannot be read
  * @param indexes the number of secondary indexes; empty if the table is unavailable
  * @param items DescribeTable's ItemCount, if known
  * @param bytes DescribeTable's TableSizeBytes, if known
@@ -18,8 +16,20 @@ public record TableSummary(
     String account,
     String name,
     String instance,
-    String status,
+    Status status,
     OptionalLong indexes,
     OptionalLong items,
     OptionalLong bytes,
-    String problem) {}
+    String problem) {
+  /** DynamoDB's TableStatus, or why it is unknown. The names appear in the shell and in JSON. */
+  public enum Status {
+    CREATING,
+    ACTIVE,
+    UPDATING,
+    DELETING,
+    /** The table's instance contradicts the name registry. */
+    NEEDS_RECOVERY,
+    /** The table cannot be read. */
+    UNAVAILABLE
+  }
+}

@@ -1,6 +1,5 @@
 package io.stillpoint.engine.backend;
 
-import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Gauge;
@@ -102,13 +101,16 @@ public final class BackendAdmin implements Backends {
         gauges);
   }
 
-  private static String status(InstanceState state) {
+  private static BackendSummary.Status status(InstanceState state) {
     if (state.isRefused()) {
-      return "REFUSED";
+      return BackendSummary.Status.REFUSED;
     }
-    InstanceStatus declared = state.properties().status();
-    boolean verifying = declared == InstanceStatus.SERVING && !state.admitted();
-    return (verifying ? InstanceStatus.CONNECTING : declared).name();
+    return switch (state.properties().status()) {
+      case CONNECTING -> BackendSummary.Status.CONNECTING;
+      case SERVING ->
+          state.admitted() ? BackendSummary.Status.SERVING : BackendSummary.Status.CONNECTING;
+      case FAILED -> BackendSummary.Status.FAILED;
+    };
   }
 
   private BackendSummary summary(InstanceState state) {

@@ -64,7 +64,8 @@ public final class ServerAdmin implements Servers {
   /** Null until the first health check. */
   private volatile @Nullable Countdown nextCheck;
 
-  private volatile Health lastHealth = new Health("FAILED", List.of("The server is starting."));
+  private volatile Health lastHealth =
+      new Health(Status.FAILED, List.of("The server is starting."));
 
   /** The instances in the last report, or null before the first. Changed while synchronized. */
   private volatile @Nullable Map<String, Reach> reported;
@@ -135,7 +136,7 @@ public final class ServerAdmin implements Servers {
           // Purges expired rows, and fails before the checks run if the store is unavailable.
           servers.others(Deadline.after(TIMEOUT));
           lastHealth = checkHealth();
-          boolean starting = lastHealth.status().equals("FAILED") || healthSource == null;
+          boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
           quickReports = starting ? Math.max(0, quickReports - 1) : 0;
           nextCheck = registry.clock().after(quickReports > 0 ? Duration.ZERO : REPORT_INTERVAL);
           report();
@@ -199,7 +200,7 @@ public final class ServerAdmin implements Servers {
     HealthSource source = healthSource;
     return source == null
         ? new Health(
-            address().isEmpty() ? "FAILED" : "WARNING",
+            address().isEmpty() ? Status.FAILED : Status.WARNING,
             List.of("The console bundle is not running."))
         : source.health();
   }

@@ -1,11 +1,17 @@
 package io.stillpoint.engine.server;
 
+import static io.stillpoint.engine.catalog.StoredFields.text;
+
+import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.catalog.ServerDetails;
 import io.stillpoint.engine.catalog.ServerRegistry.Peer;
 import io.stillpoint.engine.catalog.ServerRegistry.Reach;
 import io.stillpoint.engine.catalog.ServerRegistry.Report;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts between a server's summary and its report in the metadata store. */
 final class ServerReports {
@@ -21,9 +27,17 @@ final class ServerReports {
             server.address(),
             server.version(),
             server.bundles(),
-            server.health(),
+            server.health().name(),
             server.findings(),
             server.masterKeys()));
+  }
+
+  /** Reads a stored status. One that only a newer server knows is shown as a warning. */
+  private static Status health(String stored) {
+    return Stream.of(Status.values())
+        .filter(status -> status.name().equals(stored))
+        .findAny()
+        .orElse(Status.WARNING);
   }
 
   static Summary toSummary(Peer peer) {
@@ -34,7 +48,7 @@ final class ServerReports {
         details.address(),
         details.version(),
         details.bundles(),
-        peer.live() ? details.health() : Summary.UNREACHABLE,
+        peer.live() ? health(details.health()) : Status.UNREACHABLE,
         details.findings(),
         details.masterKeys(),
         peer.report().contact(),

@@ -38,7 +38,7 @@ class BackendAdminTest {
     List<BackendSummary> rows =
         new BackendAdmin(directory, new SettingsSource(EngineSettings.DEFAULT), id -> "").list();
 
-    assertEquals("SERVING", rows.get(0).status());
+    assertEquals(BackendSummary.Status.SERVING, rows.get(0).status());
     assertEquals("The database refuses writes: its disk is full.", rows.get(0).reason());
   }
 }

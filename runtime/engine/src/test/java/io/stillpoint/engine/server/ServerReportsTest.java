@@ -3,6 +3,7 @@ package io.stillpoint.engine.server;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.deadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry.Peer;
@@ -36,7 +37,8 @@ class ServerReportsTest {
       List<Summary> others =
           servers.others(deadline()).stream().map(ServerReports::toSummary).toList();
       assertEquals(
-          List.of("WARNING", "UNREACHABLE"), others.stream().map(Summary::health).toList());
+          List.of(Status.WARNING, Status.UNREACHABLE),
+          others.stream().map(Summary::health).toList());
       assertEquals(live, others.get(0));
       assertEquals(
           Optional.empty(), backend.coordination().keyValues().get("server", "gone", deadline()));
@@ -74,7 +76,7 @@ class ServerReportsTest {
         "",
         "1.0",
         Map.of("a", "1", "b", "2"),
-        "WARNING",
+        Status.WARNING,
         List.of("disk: full"),
         List.of(),
         contact,

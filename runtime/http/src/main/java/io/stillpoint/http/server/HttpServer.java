@@ -105,6 +105,7 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
+  /** Java reports these errors as one exception type, with only the operating system's text. */
   private static String describeBindFailure(Settings settings, Throwable cause) {
     String where = "Port " + settings.port() + " on " + settings.host();
     String text = String.valueOf(cause.getMessage());

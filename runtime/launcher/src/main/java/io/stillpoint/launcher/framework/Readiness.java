@@ -44,7 +44,6 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private static final String ENDPOINT = "io.stillpoint.http.Endpoint";
   private static final String REQUEST_HANDLER = "io.stillpoint.engine.request.RequestHandler";
   private static final String SERVING_INSTANCES = "io.stillpoint.engine.admin.ServingInstances";
-  private static final String FAILED = "FAILED";
 
   private final BundleContext context;
   private final Bundle framework;
@@ -186,6 +185,30 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
    */
   private record State(ExitStatus status, boolean ready, String text) {}
 
+  /**
+   * The values of the properties {@code stillpoint.status} and {@code stillpoint.http.status}. The
+   * launcher cannot load the types that define them.
+   */
+  private enum Reported {
+    CONNECTING,
+    SERVING,
+    WAITING,
+    LISTENING,
+    FAILED,
+    UNKNOWN;
+
+    static Reported read(ServiceReference<?> service, String property, Reported ifAbsent) {
+      Object value = service.getProperty(property);
+      if (value == null) {
+        return ifAbsent;
+      }
+      return Stream.of(values())
+          .filter(known -> known.name().equals(value.toString()))
+          .findAny()
+          .orElse(UNKNOWN);
+    }
+  }
+
   private State storage() throws LaunchException {
     ServiceReference<?> reference =
         find(STORAGE_ENGINE, "(stillpoint.instance=" + escaped(home) + ")");
@@ -201,14 +224,14 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
           false,
           name + ", which no backend has registered. " + missingHomeAdvice());
     }
-    String status = text(reference, "stillpoint.status");
+    Reported status = Reported.read(reference, "stillpoint.status", Reported.SERVING);
     String reason = text(reference, "stillpoint.status.reason");
-    if (status.equals(FAILED)) {
+    if (status == Reported.FAILED) {
       throw new LaunchException(ExitStatus.STORAGE, name + " has failed: " + reason);
     }
     return new State(
         ExitStatus.STORAGE,
-        status.equals("SERVING"),
+        status == Reported.SERVING,
         name + ", which is " + status + withReason(reason));
   }
 
@@ -341,12 +364,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       return new State(
           ExitStatus.ENDPOINT, false, "the HTTP endpoint, which is not registered yet");
     }
-    String status = text(reference, "stillpoint.http.status");
+    Reported status = Reported.read(reference, "stillpoint.http.status", Reported.UNKNOWN);
     String reason = text(reference, "stillpoint.http.reason");
-    if (status.equals(FAILED)) {
+    if (status == Reported.FAILED) {
       throw new LaunchException(ExitStatus.ENDPOINT, "the endpoint cannot listen: " + reason);
     }
-    return status.equals("LISTENING")
+    return status == Reported.LISTENING
         ? new State(ExitStatus.ENDPOINT, true, text(reference, "stillpoint.http.address"))
         : new State(
             ExitStatus.ENDPOINT,

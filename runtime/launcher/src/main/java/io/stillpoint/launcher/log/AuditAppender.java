@@ -56,7 +56,10 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
                 TimeUnit.SECONDS);
   }
 
-  /** Logback keeps its own failures, such as a full disk, to itself. */
+  /**
+   * Logback keeps its own failures, such as a full disk, to itself. Only the text of a status tells
+   * which file it concerns.
+   */
   private static void reportFailure(Status status, Path files) {
     if (status.getLevel() == Status.ERROR && status.getMessage().contains(files.toString())) {
       LoggerFactory.getLogger(AuditAppender.class)

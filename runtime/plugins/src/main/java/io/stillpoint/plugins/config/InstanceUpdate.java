@@ -1,6 +1,8 @@
 package io.stillpoint.plugins.config;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
@@ -86,9 +88,11 @@ final class InstanceUpdate implements AutoCloseable {
       return Optional.empty();
     }
     boolean serving = isServing(current);
-    boolean durable = text(current, BackendProperties.DURABLE).equals("true");
+    boolean durable = Boolean.parseBoolean(text(current, BackendProperties.DURABLE));
     boolean connects =
-        serving && durable && text(current, BackendProperties.UPDATE_MODE).equals("OVERLAPPING");
+        serving
+            && durable
+            && declares(current, BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING);
     // A backend that declares a location also supports trials that only validate.
     if (file.hasLabel()
         && running.pid().equals(text(current, Constants.SERVICE_PID))
@@ -196,7 +200,7 @@ final class InstanceUpdate implements AutoCloseable {
     for (Deadline end = Deadline.after(RESTART_TIMEOUT); !end.hasPassed(); ) {
       ServiceReference<StorageEngine> next = currentService().orElse(previous);
       if (!next.equals(previous)) {
-        boolean failed = text(next, BackendProperties.STATUS).equals("FAILED");
+        boolean failed = declares(next, BackendProperties.STATUS, InstanceStatus.FAILED);
         reason = text(next, BackendProperties.STATUS_REASON);
         Optional<String> problem = failed ? Optional.of(reason) : guard.rejection(name);
         if (problem.isPresent() || isServing(next)) {
@@ -218,6 +222,11 @@ final class InstanceUpdate implements AutoCloseable {
         .stream()
         .filter(service -> name.equals(service.getProperty(BackendProperties.INSTANCE)))
         .findAny();
+  }
+
+  /** Returns whether a service property holds the name of a constant. */
+  private static boolean declares(ServiceReference<?> service, String property, Enum<?> constant) {
+    return text(service, property).equals(constant.name());
   }
 
   private boolean isServing(ServiceReference<StorageEngine> service) {

@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.jar;
 
 import io.stillpoint.plugins.PluginSummary.Signer;
+import io.stillpoint.plugins.TrustMode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -36,11 +37,11 @@ public final class TrustPolicy {
   private static final String SHA256 = "trust.sha256";
   private static final String CERTIFICATES = "trust.certificates";
 
-  private final String mode;
+  private final TrustMode mode;
   private final Set<String> pins;
   private final Set<String> certificates;
 
-  private TrustPolicy(String mode, Set<String> pins, Set<String> certificates) {
+  private TrustPolicy(TrustMode mode, Set<String> pins, Set<String> certificates) {
     this.mode = mode;
     this.pins = pins;
     this.certificates = certificates;
@@ -59,24 +60,29 @@ public final class TrustPolicy {
     try (InputStream bytes = Files.newInputStream(file)) {
       properties.load(bytes);
     } catch (NoSuchFileException e) {
-      return new TrustPolicy("any", Set.of(), Set.of());
+      return new TrustPolicy(TrustMode.ANY, Set.of(), Set.of());
     } catch (IOException | IllegalArgumentException e) {
       throw new RejectedJarException(
           file + " cannot be read (" + e.getMessage() + "), so no jar is trusted.");
     }
-    String mode = properties.getProperty(MODE, "any").strip().toLowerCase(Locale.ROOT);
-    if (!Set.of("any", "pinned", "signed").contains(mode)) {
-      throw new RejectedJarException(
-          file
-              + " sets trust="
-              + mode
-              + ", so no jar is trusted; valid values are any, pinned and signed.");
-    }
+    String setting = properties.getProperty(MODE, "any").strip().toLowerCase(Locale.ROOT);
+    TrustMode mode =
+        switch (setting) {
+          case "any" -> TrustMode.ANY;
+          case "pinned" -> TrustMode.PINNED;
+          case "signed" -> TrustMode.SIGNED;
+          default ->
+              throw new RejectedJarException(
+                  file
+                      + " sets trust="
+                      + setting
+                      + ", so no jar is trusted; valid values are any, pinned and signed.");
+        };
     return new TrustPolicy(mode, digests(properties, SHA256), digests(properties, CERTIFICATES));
   }
 
-  /** Returns {@code any}, {@code pinned} or {@code signed}. */
-  public String mode() {
+  /** Returns the mode, which is never {@code INVALID}. */
+  public TrustMode mode() {
     return mode;
   }
 
@@ -94,7 +100,7 @@ public final class TrustPolicy {
    * @throws RejectedJarException if the jar is not trusted
    */
   public void check(PluginJar jar, String displayName) throws RejectedJarException {
-    if (mode.equals("pinned") && !pins.contains(jar.sha256())) {
+    if (mode == TrustMode.PINNED && !pins.contains(jar.sha256())) {
       throw new RejectedJarException(
           displayName
               + " ("
@@ -105,7 +111,7 @@ public final class TrustPolicy {
               + ". To trust it, add that digest to "
               + SHA256
               + "; if it was listed before, the jar was changed.");
-    } else if (mode.equals("signed")) {
+    } else if (mode == TrustMode.SIGNED) {
       String problem = signatureProblem(jar.file());
       if (problem != null) {
         throw new RejectedJarException(

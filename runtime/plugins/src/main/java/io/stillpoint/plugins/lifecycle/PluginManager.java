@@ -11,6 +11,7 @@ import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
+import io.stillpoint.plugins.TrustMode;
 import io.stillpoint.plugins.jar.JarSigners;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
@@ -301,7 +302,7 @@ public final class PluginManager implements Plugins {
           jar.backend(),
           jar.symbolicName(),
           jar.version().toString(),
-          "",
+          Optional.empty(),
           Optional.of(JarSigners.of(jar.file())));
     } finally {
       jars.delete(jar.file());
@@ -317,7 +318,7 @@ public final class PluginManager implements Plugins {
                     each.backend(),
                     each.bundle().getSymbolicName(),
                     each.bundle().getVersion().toString(),
-                    each.state(),
+                    Optional.of(each.state()),
                     signers.of(each.bundle())))
         .toList();
   }
@@ -328,11 +329,11 @@ public final class PluginManager implements Plugins {
   }
 
   @Override
-  public String trust() {
+  public TrustMode trust() {
     try {
       return TrustPolicy.read(jars.folders().etc()).mode();
     } catch (RejectedJarException e) {
-      return "invalid";
+      return TrustMode.INVALID;
     }
   }
 

@@ -127,13 +127,16 @@ public record StreamOperations(
           boolean stored =
               table.status() != TableStatus.CREATING && (before.isPresent() || !table.isPending());
           LogHead.Span span = stored ? read(caller, ref, deadline, StreamReader::span) : null;
-          String status;
+          StreamStatus status;
           if (span == null || before.isEmpty()) {
-            status = "ENABLING";
+            status = StreamStatus.ENABLING;
           } else if (stream.isEnabled() && table.status() != TableStatus.DELETING) {
-            status = "ENABLED";
+            status = StreamStatus.ENABLED;
           } else {
-            status = before.get().isEnabled() || !span.isClosed() ? "DISABLING" : "DISABLED";
+            status =
+                before.get().isEnabled() || !span.isClosed()
+                    ? StreamStatus.DISABLING
+                    : StreamStatus.DISABLED;
           }
           return StreamResponses.description(request, table.definition(), stream, span, status);
         });

@@ -51,10 +51,10 @@ final class StreamResponses {
       TableDefinition table,
       StreamDefinition stream,
       LogHead.@Nullable Span span,
-      String status) {
+      StreamStatus status) {
     JsonWriter out = new JsonWriter().object().name("StreamDescription").object();
     identity(out, request.stream())
-        .member("StreamStatus", status)
+        .member("StreamStatus", status.name())
         .member("StreamViewType", stream.viewType().name());
     out.name("CreationRequestDateTime").value(BigDecimal.valueOf(stream.id(), 3));
     out.name("KeySchema").array();

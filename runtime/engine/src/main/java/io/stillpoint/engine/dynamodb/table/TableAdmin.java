@@ -97,7 +97,7 @@ public final class TableAdmin implements Tables {
             summarize(rows, table -> control.sizes().of(table, deadline)).stream(),
             creating.stream()
                 .filter(row -> rows.stream().noneMatch(other -> other.table().equals(row.table())))
-                .map(row -> withoutDetails(row, "CREATING", "")))
+                .map(row -> withoutDetails(row, TableSummary.Status.CREATING, "")))
         .toList();
   }
 
@@ -168,20 +168,20 @@ public final class TableAdmin implements Tables {
     try {
       Optional<TableInfo> found = prefetch.find(row).or(() -> find(row, deadline, timedOut));
       if (found.isEmpty()) {
-        return withoutDetails(row, "DELETING", "");
+        return withoutDetails(row, TableSummary.Status.DELETING, "");
       }
       Optional<TableSizes.Sizes> sizes = measure.apply(found.get());
       return new TableSummary(
           row.account(),
           row.name(),
           row.instance(),
-          found.get().status().name(),
+          statusOf(found.get()),
           OptionalLong.of(found.get().definition().indexes().size()),
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().entries()) : OptionalLong.empty(),
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
           "");
     } catch (NeedsRecoveryException e) {
-      return withoutDetails(row, "NEEDS_RECOVERY", Throwables.message(e));
+      return withoutDetails(row, TableSummary.Status.NEEDS_RECOVERY, Throwables.message(e));
     } catch (StorageException | ServiceException e) {
       return unavailable(row, Throwables.message(e));
     } catch (RuntimeException e) {
@@ -202,11 +202,21 @@ public final class TableAdmin implements Tables {
     }
   }
 
-  private static TableSummary unavailable(TableRegistration row, String problem) {
-    return withoutDetails(row, "UNAVAILABLE", problem);
+  private static TableSummary.Status statusOf(TableInfo table) {
+    return switch (table.status()) {
+      case CREATING -> TableSummary.Status.CREATING;
+      case ACTIVE -> TableSummary.Status.ACTIVE;
+      case UPDATING -> TableSummary.Status.UPDATING;
+      case DELETING -> TableSummary.Status.DELETING;
+    };
   }
 
-  private static TableSummary withoutDetails(TableRegistration row, String status, String problem) {
+  private static TableSummary unavailable(TableRegistration row, String problem) {
+    return withoutDetails(row, TableSummary.Status.UNAVAILABLE, problem);
+  }
+
+  private static TableSummary withoutDetails(
+      TableRegistration row, TableSummary.Status status, String problem) {
     return new TableSummary(
         row.account(),
         row.name(),

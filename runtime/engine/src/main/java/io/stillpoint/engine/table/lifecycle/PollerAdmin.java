@@ -65,7 +65,7 @@ public final class PollerAdmin implements Poller {
     boolean idle =
         !stats.working() && operations.isEmpty() && builds.isEmpty() && deferred.isEmpty();
     return new PollerStatus(
-        idle ? "IDLE" : "WORKING",
+        idle ? PollerStatus.State.IDLE : PollerStatus.State.WORKING,
         stats.passes(),
         stats.lastStart(),
         stats.lastDuration(),

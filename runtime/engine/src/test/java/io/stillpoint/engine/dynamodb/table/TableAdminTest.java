@@ -57,7 +57,7 @@ class TableAdminTest {
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableSummary summary = tables.list().get(0);
-      assertEquals("ACTIVE", summary.status());
+      assertEquals(TableSummary.Status.ACTIVE, summary.status());
       assertEquals(0, summary.items().getAsLong());
       assertTrue(tables.describeJson(TestEngine.ACCOUNT, "FarAway").startsWith("{\"Table\":{"));
       assertThrows(AdminException.class, () -> tables.describeJson(TestEngine.ACCOUNT, "Missing"));
@@ -68,7 +68,7 @@ class TableAdminTest {
       engine.backends.services().removeStorage(far.storage());
       engine.backends.services().removeCoordination(far.coordination());
       List<TableSummary> listed = tables.list();
-      assertEquals("UNAVAILABLE", listed.get(0).status());
+      assertEquals(TableSummary.Status.UNAVAILABLE, listed.get(0).status());
       assertEquals(
           List.of("FarAway"), tables.names(), "listing names needs only the home instance");
       assertTrue(listed.get(0).problem().contains("'far'"), listed.get(0).problem());
@@ -109,11 +109,14 @@ class TableAdminTest {
           "the tables are active and measured",
           () ->
               tables.list().stream()
-                      .filter(table -> table.status().equals("ACTIVE") && table.items().isPresent())
+                      .filter(
+                          table ->
+                              table.status() == TableSummary.Status.ACTIVE
+                                  && table.items().isPresent())
                       .count()
                   == 100);
       reads.set(0);
-      assertEquals("UNAVAILABLE", tables.list().get(0).status());
+      assertEquals(TableSummary.Status.UNAVAILABLE, tables.list().get(0).status());
       assertEquals(0, reads.get());
     }
   }
@@ -162,7 +165,10 @@ class TableAdminTest {
                   engine.backends)
               .list();
       assertEquals(
-          List.of("UNAVAILABLE", "UNAVAILABLE", "ACTIVE"),
+          List.of(
+              TableSummary.Status.UNAVAILABLE,
+              TableSummary.Status.UNAVAILABLE,
+              TableSummary.Status.ACTIVE),
           listed.stream().map(TableSummary::status).toList(),
           "only the unresponsive instance's tables are unavailable");
       assertEquals("'far' does not respond", listed.get(1).problem());

@@ -27,7 +27,7 @@ class PollerAdminTest {
       engine.create(CREATE);
       engine.awaitStatus("Music", "ACTIVE");
       assertEquals(List.of(), poller.status().operations());
-      await("the poller is idle", () -> poller.status().state().equals("IDLE"));
+      await("the poller is idle", () -> poller.status().state() == PollerStatus.State.IDLE);
 
       engine.setTransitionDelay(backend.storage(), Duration.ofHours(1));
       engine.delete("Music");
@@ -37,7 +37,7 @@ class PollerAdminTest {
               () -> poller.status().nextWake().isPresent() ? poller.status() : null);
       PollerStatus.Operation deletion = status.operations().get(0);
       assertEquals("DeleteTable", deletion.name());
-      assertEquals("WORKING", status.state(), "a deletion is pending");
+      assertEquals(PollerStatus.State.WORKING, status.state(), "a deletion is pending");
       assertEquals("Music", deletion.table());
       assertEquals("local", deletion.instance());
       // The pass is scheduled by a relative delay, so the two times differ slightly.
