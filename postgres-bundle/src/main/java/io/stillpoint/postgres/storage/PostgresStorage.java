@@ -75,7 +75,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private final BlockingCalls calls;
   private final BulkConnections bulk;
   private final GroupedReads reads;
-  private final GroupedRanges ranges;
+  private final RangeRouter ranges;
   private final SegmentIndexer segments;
 
   /**
@@ -113,7 +113,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
     committer = new Committer(this::data, connections, executor);
     reads = new GroupedReads(this::data, executor, calls);
     bulk = new BulkConnections(connections, permits);
-    ranges = new GroupedRanges(this::data, executor, calls, bulk);
+    ranges = new RangeRouter(this::data, executor, calls, bulk);
     segments =
         new SegmentIndexer(
             instance, (table, space) -> new SegmentIndex(Relation.of(table, space)).build(data()));

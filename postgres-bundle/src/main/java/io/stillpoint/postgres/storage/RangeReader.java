@@ -19,11 +19,11 @@ import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads pages of key ranges and measures spaces.
+ * Reads a page of any key range, and measures spaces. {@link RangeRouter} tries faster queries
+ * first where they apply.
  *
  * <p>A page comes from one statement and therefore one snapshot. The number of rows that fit its
  * byte limit is not known in advance. PostgreSQL keeps a running total of row lengths, which does
@@ -36,17 +36,12 @@ final class RangeReader {
    */
   private static final int INITIAL_ROW_LIMIT = 1024;
 
-  /**
-   * The result of one scan.
-   *
-   * @param page the page, or null if the row limit was too low to fill it
-   * @param bytes the total size of the rows read
-   */
-  private record Scan(Page page, long bytes) {
-    /** Estimates the rows needed from their average size, at least doubling the limit. */
-    long nextRowLimit(long rows, long maxBytes) {
-      return Math.max(2 * rows, (long) (1.25 * maxBytes / Math.max(1, bytes) * rows));
-    }
+  /** The result of one scan. */
+  private sealed interface Scan {
+    record Complete(Page page) implements Scan {}
+
+    /** The row limit ended the scan before the page was full, after rows of this total size. */
+    record TooFewRows(long bytes) implements Scan {}
   }
 
   private final EntryReader reader;
@@ -79,11 +74,17 @@ final class RangeReader {
               List.of(request.table()),
               session -> scan(session, request, buckets, limit),
               deadline);
-      if (scan.page() != null) {
-        return scan.page();
+      if (scan instanceof Scan.Complete complete) {
+        return complete.page();
       }
-      rows = Math.min(maxRows, scan.nextRowLimit(rows, request.maxBytes()));
+      long bytesRead = ((Scan.TooFewRows) scan).bytes();
+      rows = Math.min(maxRows, nextRowLimit(rows, bytesRead, request.maxBytes()));
     }
+  }
+
+  /** Estimates the rows needed from the average size of those read, at least doubling the limit. */
+  private static long nextRowLimit(long rowsRead, long bytesRead, long maxBytes) {
+    return Math.max(2 * rowsRead, (long) (1.25 * maxBytes / Math.max(1, bytesRead) * rowsRead));
   }
 
   private static Scan scan(Session session, RangeRequest request, int[] buckets, long rows)
@@ -157,50 +158,31 @@ final class RangeReader {
 
   private static Scan read(Relation relation, RangeRequest request, ResultSet result, long rowLimit)
       throws SQLException {
-    Fence fence = Fence.none(request.table().table());
-    List<Entry> entries = new ArrayList<>();
-    long bytes = 0;
-    boolean first = true;
-    int seen = 0;
-    while (result.next()) {
-      if (first) {
-        first = false;
-        fence = Fence.of(request.table().table(), result, 1);
-        fence.require(request.table(), result.getBoolean(3));
-      }
-      byte[] p = result.getBytes(4);
-      if (p == null) {
-        return new Scan(new Page(List.of(), false), 0);
-      }
-      if (isFull(request, entries.size(), bytes)) {
-        return new Scan(new Page(entries, true), bytes);
-      }
-      seen++;
-      EntryKey key = relation.entryKey(p, result.getBytes(5));
-      Entry entry = new Entry(key, WriteId.of(result.getBytes(6)), Bytes.wrap(result.getBytes(7)));
-      entries.add(entry);
-      bytes += size(entry);
+    TableRevision table = request.table();
+    if (!result.next()) {
+      throw Fence.none(table.table()).stale(table);
     }
-    if (first) {
-      throw fence.stale(request.table());
-    }
-    if (bytes >= request.maxBytes()) {
+    Fence.of(table.table(), result, 1).require(table, result.getBoolean(3));
+    PageBuilder page = new PageBuilder(request);
+    do {
+      byte[] prefix = result.getBytes(4);
+      if (prefix == null) {
+        // The range is empty, so the join has yielded the fence alone.
+        return new Scan.Complete(page.build(false));
+      }
+      if (page.isFull()) {
+        return new Scan.Complete(page.build(true));
+      }
+      EntryKey key = relation.entryKey(prefix, result.getBytes(5));
+      page.add(new Entry(key, WriteId.of(result.getBytes(6)), Bytes.wrap(result.getBytes(7))));
+    } while (result.next());
+    if (page.bytes() >= request.maxBytes()) {
       // The query has omitted any further rows.
-      return new Scan(new Page(entries, true), bytes);
+      return new Scan.Complete(page.build(true));
     }
-    return new Scan(seen < rowLimit ? new Page(entries, false) : null, bytes);
-  }
-
-  /** Returns whether a page has reached the request's count or byte limit. */
-  static boolean isFull(RangeRequest request, int entries, long bytes) {
-    return entries == request.maxEntries() || bytes >= request.maxBytes();
-  }
-
-  /** Returns the bytes that an entry counts toward the limit of a page. */
-  static long size(Entry entry) {
-    return (long) entry.key().partition().length()
-        + entry.key().sort().length()
-        + entry.value().length();
+    return page.count() < rowLimit
+        ? new Scan.Complete(page.build(false))
+        : new Scan.TooFewRows(page.bytes());
   }
 
   /** Counts a space's entries and sums the sizes recorded in their headers. */

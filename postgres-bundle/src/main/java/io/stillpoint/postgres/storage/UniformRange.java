@@ -1,23 +1,17 @@
 package io.stillpoint.postgres.storage;
 
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.Entry;
-import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
-import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Session;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 
 /**
- * Reads a page of a scan whose entries are of similar size. A limit on each value then bounds the
- * result, so the statement needs neither the sort nor the running total of {@link RangeReader}.
+ * Reads many entries of similar size from a whole space, as most scans do, as a {@link CappedPage}.
  */
 record UniformRange(RangeRequest request) {
   private static final int MAX_ENTRIES = 10_000;
@@ -43,11 +37,8 @@ record UniformRange(RangeRequest request) {
     return Math.min(request.maxBytes() / request.maxEntries(), 1 << 20) * MAX_SHARES;
   }
 
-  /**
-   * Returns the page, or null if it is empty, has a larger value or a key longer than the indexed
-   * prefix, or the fence has changed.
-   */
-  Page read(Session session) throws SQLException {
+  /** Returns the page, or empty if the query could not produce it or the range has no entries. */
+  Optional<Page> read(Session session) throws SQLException {
     Relation relation = Relation.of(request.table().table(), request.space());
     KeyBounds bounds = KeyBounds.of(relation, request.range());
     String sql =
@@ -55,7 +46,7 @@ record UniformRange(RangeRequest request) {
             .formatted(
                 RangeReader.value(request.fetch()),
                 relation.name() + bounds.where(),
-                ShortRange.FENCE_ADMITS);
+                CappedPage.FENCE_ADMITS);
     try (PreparedStatement select = session.prepare(sql)) {
       select.setLong(1, maxValueBytes());
       int index = bounds.bind(select, 2);
@@ -63,28 +54,13 @@ record UniformRange(RangeRequest request) {
       select.setLong(index++, request.table().revision());
       select.setInt(index++, request.space());
       select.setInt(index, request.maxEntries() + 1);
+      CappedPage page = new CappedPage(request, relation, request.maxEntries());
       try (ResultSet rows = select.executeQuery()) {
-        return toPage(relation, rows);
+        while (rows.next()) {
+          page.add(rows);
+        }
       }
+      return page.result();
     }
-  }
-
-  private Page toPage(Relation relation, ResultSet rows) throws SQLException {
-    List<Entry> entries = new ArrayList<>();
-    long bytes = 0;
-    while (rows.next()) {
-      if (RangeReader.isFull(request, entries.size(), bytes)) {
-        return new Page(entries, true);
-      }
-      byte[] value = rows.getBytes(3);
-      if (value == null) {
-        return null;
-      }
-      EntryKey key = relation.entryKey(rows.getBytes(1), Bytes.EMPTY.array());
-      Entry entry = new Entry(key, WriteId.of(rows.getBytes(2)), Bytes.wrap(value));
-      entries.add(entry);
-      bytes += RangeReader.size(entry);
-    }
-    return entries.isEmpty() ? null : new Page(entries, false);
   }
 }

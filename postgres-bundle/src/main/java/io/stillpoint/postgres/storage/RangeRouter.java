@@ -11,20 +11,24 @@ import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * Groups concurrent {@linkplain ShortRange short ranges} of a space into one statement, and passes
- * all other ranges to {@link UniformRange} or {@link RangeReader}. Thread-safe.
+ * Chooses the query for each page of a key range. Thread-safe.
+ *
+ * <p>{@link RangeReader} can read any page. Two {@linkplain CappedPage capped queries} are faster:
+ * {@link ShortRange}, of which concurrent ones share a statement, and {@link UniformRange}. If one
+ * of them cannot produce a page, {@link RangeReader} reads it again. To make that rare, this class
+ * remembers whether the latest similar page would have suited them.
  */
-final class GroupedRanges {
+final class RangeRouter {
   private static final int MAX_IN_FLIGHT = 2;
   private static final long ESTIMATED_PAGE_BYTES = 64 << 10;
-  private static final int HISTORY_SLOTS = 256;
 
+  /** Identifies the short ranges that can share a statement. */
   private record GroupKey(TableRevision table, int space, boolean backwards) {}
 
   /** Identifies requests that probably return pages of a similar size. */
@@ -34,10 +38,6 @@ final class GroupedRanges {
           new GroupKey(request.table(), request.space(), request.range().backwards()),
           request.maxEntries());
     }
-
-    int slot() {
-      return Math.floorMod(hashCode(), HISTORY_SLOTS);
-    }
   }
 
   private final Supplier<Database> database;
@@ -45,20 +45,19 @@ final class GroupedRanges {
   private final BulkConnections bulk;
   private final RequestBatcher<PendingRead<ShortRange, Page>> batcher;
 
-  /** Shapes whose latest page was not short. A wrong prediction costs only time. */
-  private final AtomicReferenceArray<Shape> longShapes = new AtomicReferenceArray<>(HISTORY_SLOTS);
+  /** Shapes whose latest page was not short. */
+  private final RecentKeys<Shape> longShapes = new RecentKeys<>();
 
   /** Spaces whose latest scanned page was uniform. */
-  private final AtomicReferenceArray<GroupKey> uniformSpaces =
-      new AtomicReferenceArray<>(HISTORY_SLOTS);
+  private final RecentKeys<GroupKey> uniformSpaces = new RecentKeys<>();
 
   /** Creates the reader, with the parameters of {@link GroupedReads}. */
-  GroupedRanges(
+  RangeRouter(
       Supplier<Database> database, Executor executor, BlockingCalls calls, BulkConnections bulk) {
     this.database = database;
     this.calls = calls;
     this.bulk = bulk;
-    batcher = new RequestBatcher<>(MAX_IN_FLIGHT, executor, this::execute);
+    batcher = new RequestBatcher<>(MAX_IN_FLIGHT, executor, this::readTogether);
   }
 
   /** Starts reading a page without blocking. */
@@ -69,7 +68,7 @@ final class GroupedRanges {
     }
     ShortRange range = new ShortRange(request);
     Shape shape = Shape.of(request);
-    if (!range.isSupported() || shape.equals(longShapes.get(shape.slot()))) {
+    if (!range.isSupported() || longShapes.contains(shape)) {
       return calls.submit(deadline, () -> readAlone(range, deadline));
     }
     PendingRead<ShortRange, Page> read =
@@ -90,31 +89,27 @@ final class GroupedRanges {
 
   private Page readScan(UniformRange scan, Deadline deadline) {
     GroupKey space = Shape.of(scan.request()).group();
-    int slot = Math.floorMod(space.hashCode(), HISTORY_SLOTS);
     EntryReader reader = new EntryReader(database.get());
-    Page page =
-        space.equals(uniformSpaces.get(slot))
+    Optional<Page> capped =
+        uniformSpaces.contains(space)
             ? reader.readFenced(List.of(space.table()), scan::read, deadline)
-            : null;
-    if (page == null) {
-      page = new RangeReader(reader).page(scan.request(), deadline);
-    }
-    uniformSpaces.set(slot, scan.fits(page) ? space : null);
+            : Optional.empty();
+    Page page = capped.orElseGet(() -> new RangeReader(reader).page(scan.request(), deadline));
+    uniformSpaces.set(space, scan.fits(page));
     return page;
   }
 
   private Page readAlone(ShortRange range, Deadline deadline) {
     Page page = bulk.call(deadline, () -> reader().page(range.request(), deadline));
     if (range.isSupported()) {
-      Shape shape = Shape.of(range.request());
-      longShapes.set(shape.slot(), ShortRange.fits(page) ? null : shape);
+      longShapes.set(Shape.of(range.request()), !ShortRange.fits(page));
     }
     return page;
   }
 
-  private void execute(List<PendingRead<ShortRange, Page>> reads) {
+  private void readTogether(List<PendingRead<ShortRange, Page>> reads) {
     List<ShortRange> ranges = reads.stream().map(PendingRead::query).toList();
-    List<Page> pages;
+    List<Optional<Page>> pages;
     try {
       pages =
           database
@@ -124,14 +119,15 @@ final class GroupedRanges {
                   RequestBatcher.earliestDeadline(reads));
     } catch (StorageException | UndefinedRelationException e) {
       // Each read gets its own result or error below.
-      pages = Collections.nCopies(reads.size(), null);
+      pages = Collections.nCopies(reads.size(), Optional.empty());
     }
     for (int i = 0; i < reads.size(); i++) {
       PendingRead<ShortRange, Page> read = reads.get(i);
-      if (pages.get(i) == null) {
+      Optional<Page> page = pages.get(i);
+      if (page.isEmpty()) {
         read.runAlone(calls, () -> readAlone(read.query(), read.deadline()));
       } else {
-        read.result().complete(pages.get(i));
+        read.result().complete(page.get());
       }
     }
   }
