@@ -216,7 +216,7 @@ public final class ArchiveCheck extends Check {
         out.write(key.array());
       }
       out.flush();
-      pass(Spaces.ITEMS, page.entries());
+      advance(Spaces.ITEMS, page.entries());
       scanned = !page.more();
     }
 

@@ -63,7 +63,7 @@ public abstract class Check implements AutoCloseable {
   }
 
   /** Moves the scan past some entries. */
-  protected final void pass(int space, List<Entry> entries) {
+  protected final void advance(int space, List<Entry> entries) {
     if (!entries.isEmpty()) {
       from = entries.get(entries.size() - 1).key().next();
       result = result.withItems(result.items() + (space == Spaces.ITEMS ? entries.size() : 0));

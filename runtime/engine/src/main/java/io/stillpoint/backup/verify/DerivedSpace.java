@@ -17,9 +17,11 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.TableDefinition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the entries of one derived space with their items, while clients write. Blocks. */
@@ -30,7 +32,33 @@ record DerivedSpace(TableData data, int space) {
   /** The key of a derived entry, and that of the item that it should derive from. */
   record Suspect(EntryKey owner, EntryKey key) {}
 
-  record Mismatch(String problem, boolean repaired) {}
+  /** An entry that is certainly wrong. */
+  record Mismatch(Kind kind, boolean repaired) {
+    enum Kind {
+      MISSING("Missing"),
+      EXTRA("Extra"),
+      STALE("Stale");
+
+      private final String adjective;
+
+      Kind(String adjective) {
+        this.adjective = adjective;
+      }
+
+      /** Classifies the difference between two entries, either of which may be absent. */
+      static Kind of(@Nullable Entry expected, @Nullable Entry found) {
+        if (found == null) {
+          return MISSING;
+        }
+        return expected == null ? EXTRA : STALE;
+      }
+
+      /** Returns the word that begins a finding. */
+      String adjective() {
+        return adjective;
+      }
+    }
+  }
 
   private TableDefinition table() {
     return data.copy().definition();
@@ -44,13 +72,13 @@ record DerivedSpace(TableData data, int space) {
         .orElse("the " + WriteContributors.describe(table(), space).replace(" entries", ""));
   }
 
-  /** Returns the item that an entry names, or null if its value is damaged. */
-  @Nullable EntryKey ownerOf(Entry entry) {
+  /** Returns the key of the item that an entry names or, if its value is damaged, its own key. */
+  EntryKey ownerOf(Entry entry) {
     try {
       EntryKey owner = WriteContributors.owners(table(), space).apply(entry);
-      return owner.partition().isEmpty() ? null : owner;
+      return owner.partition().isEmpty() ? entry.key() : owner;
     } catch (RuntimeException damaged) {
-      return null;
+      return entry.key();
     }
   }
 
@@ -70,6 +98,45 @@ record DerivedSpace(TableData data, int space) {
     return entries;
   }
 
+  /** Returns those of some intact items that seem to lack an entry here, or to have a stale one. */
+  Set<Entry> seeminglyMisrepresented(List<Entry> items) {
+    record Expected(Entry item, Entry entry) {}
+    List<Expected> expected = new ArrayList<>();
+    for (Entry item : items) {
+      derive(item).forEach(entry -> expected.add(new Expected(item, entry)));
+    }
+    Set<Entry> doubtful = new HashSet<>();
+    data.salvage(
+        space,
+        expected.stream().map(each -> each.entry().key()).toList(),
+        (found, i) -> {
+          if (found == null || !found.value().equals(expected.get(i).entry().value())) {
+            doubtful.add(expected.get(i).item());
+          }
+        });
+    return doubtful;
+  }
+
+  /** Returns those of some entries of this space whose item seems not to imply their key. */
+  Set<Entry> seeminglyExtra(List<Entry> entries) {
+    Set<Entry> doubtful = new HashSet<>();
+    data.salvage(
+        Spaces.ITEMS,
+        entries.stream().map(this::ownerOf).toList(),
+        (item, i) -> {
+          boolean damaged = item != null && !TableCheck.isIntact(table(), item);
+          if (!damaged && implied(item, entries.get(i).key()) == null) {
+            doubtful.add(entries.get(i));
+          }
+        });
+    return doubtful;
+  }
+
+  /** Returns the entry that an intact or absent item implies under a key, or null if none. */
+  private @Nullable Entry implied(@Nullable Entry item, EntryKey key) {
+    return derive(item).stream().filter(entry -> entry.key().equals(key)).findAny().orElse(null);
+  }
+
   /**
    * Decides whether an entry is wrong. Reads alone cannot, because they may each see another side
    * of a write. A commit that checks the item is ordered with all writes to it. If the entry is the
@@ -82,11 +149,7 @@ record DerivedSpace(TableData data, int space) {
         // The item is reported. Its entries may be the only good copy, so they stay.
         break;
       }
-      Entry expected =
-          derive(item).stream()
-              .filter(entry -> entry.key().equals(suspect.key()))
-              .findAny()
-              .orElse(null);
+      Entry expected = implied(item, suspect.key());
       Entry found = data.salvage(space, suspect.key());
       if (Objects.equals(value(expected), value(found))) {
         break;
@@ -94,20 +157,24 @@ record DerivedSpace(TableData data, int space) {
       Change guard =
           Change.check(table().id(), Spaces.ITEMS, suspect.owner(), Expectation.unchanged(item));
       if (commit(guard) && Objects.equals(found, data.salvage(space, suspect.key()))) {
-        String problem = found == null ? "Missing" : expected == null ? "Extra" : "Stale";
+        Mismatch.Kind kind = Mismatch.Kind.of(expected, found);
         if (!repair) {
-          return Optional.of(new Mismatch(problem, false));
-        } else if (expected == null
-            && !suspect.key().sort().hex().endsWith(KeyCodec.digest(suspect.owner()).hex())) {
-          return Optional.of(new Mismatch(problem, deleteForeign(Objects.requireNonNull(found))));
+          return Optional.of(new Mismatch(kind, false));
+        } else if (expected == null && !keyNamesOwner(suspect)) {
+          return Optional.of(new Mismatch(kind, deleteForeign(Objects.requireNonNull(found))));
         } else if (commit(guard, replacement(suspect, expected))) {
           // Cassandra ignores the repair if the wrong entry has a timestamp in the future.
           return Optional.of(
-              new Mismatch(problem, !Objects.equals(found, data.salvage(space, suspect.key()))));
+              new Mismatch(kind, !Objects.equals(found, data.salvage(space, suspect.key()))));
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns whether the entry's key ends with the digest of its item's key, as it should. */
+  private static boolean keyNamesOwner(Suspect suspect) {
+    return suspect.key().sort().hex().endsWith(KeyCodec.digest(suspect.owner()).hex());
   }
 
   private Change replacement(Suspect suspect, @Nullable Entry expected) {

@@ -8,6 +8,8 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.verify.DerivedSpace.Suspect;
+import io.stillpoint.backup.verify.DerivedSpace.Mismatch;
+import io.stillpoint.backup.verify.DerivedSpace.Suspect;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.entry.ItemEntry;
@@ -15,35 +17,40 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.ItemSize;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Checks every item, and compares the derived entries with the items in both directions.
  *
- * <p>Lookups are slow, so a first pass only scans. It sorts the entries into buckets by their item,
- * adds the checksums of those that should exist, and subtracts those that do. The second pass
- * examines the buckets whose sum is not zero, or all of them if a restart has lost the sums.
+ * <p>A pass scans the items and then each derived space. Lookups are slow, so the first pass only
+ * computes {@link BucketSums}. A second pass examines the items that they make suspect, if any. The
+ * sums are not stored, so after a restart the second pass examines everything.
  */
 public final class TableCheck extends Check {
-  private static final int BUCKET_BITS = 20;
-
   /** Bounds the lookups and the derived entries of one page. */
   private static final int EXAMINED_ENTRIES = 500;
+
+  private sealed interface Pass {
+    record Summing(BucketSums sums) implements Pass {}
+
+    /** Examines the items whose keys are selected, and their derived entries. */
+    record Examining(Predicate<EntryKey> selected) implements Pass {}
+  }
 
   /** The derived spaces that were complete when the job was requested. */
   private final List<Integer> spaces;
 
   private final boolean repair;
-  private int @Nullable [] sums;
-  private boolean summing;
+  private Pass pass = new Pass.Examining(item -> true);
+
+  /** The space that the pass is scanning. */
   private int space = Spaces.ITEMS;
 
   /** Starts a check, or continues one from its result and {@link #position}. */
@@ -51,98 +58,133 @@ public final class TableCheck extends Check {
     super(position.isEmpty() ? result.withItems(0) : result);
     this.repair = repair;
     spaces = WriteContributors.completeSpaces(table);
-    summing = position.isEmpty() && !spaces.isEmpty();
-    sums = summing ? new int[1 << BUCKET_BITS] : null;
     if (!position.isEmpty()) {
-      String[] parts = position.split("/", 2);
-      space = Integer.parseInt(parts[0]);
-      from =
-          parts[1].isEmpty() ? null : EntryKey.split(Bytes.wrap(HexFormat.of().parseHex(parts[1])));
+      resumeAt(position);
+    } else if (!spaces.isEmpty()) {
+      pass = new Pass.Summing(new BucketSums());
     }
   }
 
+  /** Returns {@code SPACE/NEXT_KEY_IN_HEX}, or empty during the first pass, which cannot resume. */
   @Override
   public String position() {
-    return summing ? "" : space + "/" + (from == null ? "" : from.joined().hex());
+    if (pass instanceof Pass.Summing) {
+      return "";
+    }
+    return space + "/" + (from == null ? "" : from.joined().hex());
+  }
+
+  private void resumeAt(String position) {
+    String[] parts = position.split("/", 2);
+    String nextKey = parts[1];
+    space = Integer.parseInt(parts[0]);
+    from = nextKey.isEmpty() ? null : EntryKey.split(Bytes.wrap(HexFormat.of().parseHex(nextKey)));
   }
 
   @Override
   public State step(TableData data, int limit, Deadline until) {
-    List<DerivedSpace> derived =
-        WriteContributors.completeSpaces(data.copy().definition()).stream()
-            .filter(spaces::contains)
-            .sorted()
-            .map(each -> new DerivedSpace(data, each))
-            .toList();
-    boolean exists = space == Spaces.ITEMS || derived.contains(new DerivedSpace(data, space));
-    if (exists && (summing ? sum(data, limit) : examine(data, derived, limit, until))) {
+    List<DerivedSpace> derived = remainingSpaces(data);
+    boolean spaceExists = space == Spaces.ITEMS || derived.contains(new DerivedSpace(data, space));
+    if (!spaceExists) {
+      // Its index was deleted during the scan.
+      return nextSpace(derived);
+    }
+    boolean spaceHasMore;
+    if (pass instanceof Pass.Summing summing) {
+      spaceHasMore = sumPage(summing.sums(), data, limit);
+    } else {
+      spaceHasMore = examinePage(((Pass.Examining) pass).selected(), data, derived, limit, until);
+    }
+    return spaceHasMore ? State.MORE : nextSpace(derived);
+  }
+
+  /** Returns those of {@link #spaces} that the table still has, in ascending order. */
+  private List<DerivedSpace> remainingSpaces(TableData data) {
+    return WriteContributors.completeSpaces(data.copy().definition()).stream()
+        .filter(spaces::contains)
+        .sorted()
+        .map(each -> new DerivedSpace(data, each))
+        .toList();
+  }
+
+  /** Moves to the start of the next space or, after the last one, of the next pass. */
+  private State nextSpace(List<DerivedSpace> derived) {
+    from = null;
+    for (DerivedSpace next : derived) {
+      if (next.space() > space) {
+        space = next.space();
+        return State.MORE;
+      }
+    }
+    space = Spaces.ITEMS;
+    if (pass instanceof Pass.Summing summing && summing.sums().hasSuspects()) {
+      pass = new Pass.Examining(summing.sums()::isSuspect);
+      // The second pass counts the items again.
+      result = result.withItems(0);
       return State.MORE;
     }
-    from = null;
-    space =
-        derived.stream()
-            .map(DerivedSpace::space)
-            .filter(next -> next > space)
-            .findFirst()
-            .orElse(Spaces.ITEMS);
-    if (space == Spaces.ITEMS) {
-      if (!summing || Arrays.stream(Objects.requireNonNull(sums)).allMatch(sum -> sum == 0)) {
-        return State.DONE;
-      }
-      summing = false;
-      result = result.withItems(0);
-    }
-    return State.MORE;
+    return State.DONE;
   }
 
   /** Adds a page to the sums, and returns whether the space has more. */
-  private boolean sum(TableData data, int limit) {
-    int[] buckets = Objects.requireNonNull(sums);
-    TableDefinition table = data.copy().definition();
+  private boolean sumPage(BucketSums sums, TableData data, int limit) {
     Page page = read(data, space, limit);
     for (Entry entry : page.entries()) {
-      int bucket = bucket(owner(data, entry));
-      if (space != Spaces.ITEMS) {
-        buckets[bucket] -= checksum(entry, space);
-      } else if (isIntact(table, entry)) {
-        WriteContributors.derive(
-            table,
-            entry,
-            (each, into) -> buckets[bucket] += spaces.contains(into) ? checksum(each, into) : 0);
+      if (space == Spaces.ITEMS) {
+        sumItem(sums, data.copy().definition(), entry);
       } else {
-        buckets[bucket]++;
+        sums.addFound(owner(data, entry), space, entry);
       }
     }
-    pass(space, page.entries());
+    advance(space, page.entries());
     return page.more();
   }
 
-  /** Examines a page, or as much as time allows, and returns whether the space has more. */
-  private boolean examine(TableData data, List<DerivedSpace> derived, int limit, Deadline until) {
+  private void sumItem(BucketSums sums, TableDefinition table, Entry item) {
+    if (!isIntact(table, item)) {
+      sums.addDamaged(item.key());
+      return;
+    }
+    WriteContributors.derive(
+        table,
+        item,
+        (expected, itsSpace) -> {
+          if (spaces.contains(itsSpace)) {
+            sums.addExpected(item.key(), itsSpace, expected);
+          }
+        });
+  }
+
+  /**
+   * Examines a page, or as much as time allows, and returns whether the space has more. Batched
+   * lookups clear most entries. Those that remain doubtful are confirmed one by one, which is slow.
+   */
+  private boolean examinePage(
+      Predicate<EntryKey> selected,
+      TableData data,
+      List<DerivedSpace> derived,
+      int limit,
+      Deadline until) {
     Page page = read(data, space, derived.isEmpty() ? limit : Math.min(limit, EXAMINED_ENTRIES));
-    TableDefinition table = data.copy().definition();
-    List<Entry> selected =
-        page.entries().stream()
-            .filter(entry -> sums == null || sums[bucket(owner(data, entry))] != 0)
-            .toList();
+    List<Entry> candidates =
+        page.entries().stream().filter(entry -> selected.test(owner(data, entry))).toList();
     Set<Entry> doubtful =
         space == Spaces.ITEMS
-            ? doubtfulItems(data, derived, selected)
-            : doubtfulEntries(data, selected);
+            ? doubtfulItems(data.copy().definition(), derived, candidates)
+            : new DerivedSpace(data, space).seeminglyExtra(candidates);
+    if (doubtful.isEmpty()) {
+      advance(space, page.entries());
+      return page.more();
+    }
     for (Entry entry : page.entries()) {
-      boolean slow = !doubtful.isEmpty() && doubtful.contains(entry);
-      if (slow && space != Spaces.ITEMS) {
+      boolean isDoubtful = doubtful.contains(entry);
+      if (isDoubtful && space == Spaces.ITEMS) {
+        confirmItem(data.copy().definition(), derived, entry);
+      } else if (isDoubtful) {
         confirm(new DerivedSpace(data, space), new Suspect(owner(data, entry), entry.key()));
-      } else if (slow && !isIntact(table, entry)) {
-        report(() -> "Damaged item: " + format(table, entry.key()), false);
-      } else if (slow) {
-        derived.forEach(
-            each ->
-                each.derive(entry)
-                    .forEach(expected -> confirm(each, new Suspect(entry.key(), expected.key()))));
       }
-      pass(space, List.of(entry));
-      if (slow && until.hasPassed()) {
+      advance(space, List.of(entry));
+      if (isDoubtful && until.hasPassed()) {
         return true;
       }
     }
@@ -151,63 +193,51 @@ public final class TableCheck extends Check {
 
   /** Returns the items that are damaged, or that seem to lack an entry or to have a stale one. */
   private static Set<Entry> doubtfulItems(
-      TableData data, List<DerivedSpace> derived, List<Entry> items) {
-    Map<Boolean, List<Entry>> intact =
-        items.stream()
-            .collect(Collectors.partitioningBy(item -> isIntact(data.copy().definition(), item)));
-    Set<Entry> doubtful = new HashSet<>(intact.getOrDefault(false, List.of()));
+      TableDefinition table, List<DerivedSpace> derived, List<Entry> items) {
+    Set<Entry> doubtful = new HashSet<>();
+    List<Entry> intact = new ArrayList<>();
+    for (Entry item : items) {
+      if (isIntact(table, item)) {
+        intact.add(item);
+      } else {
+        doubtful.add(item);
+      }
+    }
     for (DerivedSpace each : derived) {
-      List<Map.Entry<Entry, Entry>> expected =
-          intact.getOrDefault(true, List.of()).stream()
-              .flatMap(item -> each.derive(item).stream().map(entry -> Map.entry(entry, item)))
-              .toList();
-      data.salvage(
-          each.space(),
-          expected.stream().map(pair -> pair.getKey().key()).toList(),
-          (found, i) -> {
-            if (found == null || !found.value().equals(expected.get(i).getKey().value())) {
-              doubtful.add(expected.get(i).getValue());
-            }
-          });
+      doubtful.addAll(each.seeminglyMisrepresented(intact));
     }
     return doubtful;
   }
 
-  /** Returns the entries that seem to be extra. The items' pass has reported the stale ones. */
-  private Set<Entry> doubtfulEntries(TableData data, List<Entry> entries) {
-    Set<Entry> doubtful = new HashSet<>();
-    data.salvage(
-        Spaces.ITEMS,
-        entries.stream().map(entry -> owner(data, entry)).toList(),
-        (item, i) -> {
-          if (item == null
-              || (isIntact(data.copy().definition(), item)
-                  && new DerivedSpace(data, space)
-                      .derive(item).stream()
-                          .noneMatch(expected -> expected.key().equals(entries.get(i).key())))) {
-            doubtful.add(entries.get(i));
-          }
-        });
-    return doubtful;
+  /** Reports a damaged item, or else each entry that is missing or stale for an item. */
+  private void confirmItem(TableDefinition table, List<DerivedSpace> derived, Entry item) {
+    if (!isIntact(table, item)) {
+      report(() -> "Damaged item: " + format(table, item.key()), false);
+      return;
+    }
+    for (DerivedSpace each : derived) {
+      for (Entry expected : each.derive(item)) {
+        confirm(each, new Suspect(item.key(), expected.key()));
+      }
+    }
   }
 
+  /** Reports a derived entry if it really is wrong, after repairing it if that was requested. */
   private void confirm(DerivedSpace derived, Suspect suspect) {
-    TableDefinition table = derived.data().copy().definition();
-    String item =
-        suspect.owner().equals(suspect.key()) ? "no item" : format(table, suspect.owner());
-    derived
-        .confirm(suspect, repair)
-        .ifPresent(
-            found ->
-                report(
-                    () -> found.problem() + " entry in " + derived.name() + ": " + item,
-                    found.repaired()));
+    Optional<Mismatch> mismatch = derived.confirm(suspect, repair);
+    if (mismatch.isPresent()) {
+      TableDefinition table = derived.data().copy().definition();
+      String item =
+          suspect.owner().equals(suspect.key()) ? "no item" : format(table, suspect.owner());
+      String finding =
+          mismatch.get().kind().adjective() + " entry in " + derived.name() + ": " + item;
+      report(() -> finding, mismatch.get().repaired());
+    }
   }
 
-  /** Returns the key of the item that a scanned entry belongs to, or else the entry's own. */
+  /** Returns the key of the item that a scanned entry belongs to. */
   private EntryKey owner(TableData data, Entry entry) {
-    EntryKey owner = space == Spaces.ITEMS ? null : new DerivedSpace(data, space).ownerOf(entry);
-    return owner == null ? entry.key() : owner;
+    return space == Spaces.ITEMS ? entry.key() : new DerivedSpace(data, space).ownerOf(entry);
   }
 
   /** Returns whether an item parses, and agrees with its key and its header. */
@@ -220,13 +250,5 @@ public final class TableCheck extends Check {
     } catch (RuntimeException damaged) {
       return false;
     }
-  }
-
-  private static int bucket(EntryKey item) {
-    return checksum(item.partition(), item.sort()) >>> (Integer.SIZE - BUCKET_BITS);
-  }
-
-  private static int checksum(Entry entry, int space) {
-    return checksum(entry.key().partition(), entry.key().sort(), entry.value()) * (2 * space + 1);
   }
 }
