@@ -50,9 +50,9 @@ final class CounterSet {
     counters.values().removeIf(each -> each.rotate() >= MAX_IDLE_ROTATIONS);
     List<Counters> ranked = new ArrayList<>(counters.values());
     ranked.sort(Comparator.comparingLong(Counters::recentMicros).reversed());
-    ranked
-        .subList(Math.min(BUSIEST, ranked.size()), ranked.size())
-        .sort(Comparator.comparing(each -> !each.hasOwnSeries()));
+    // After the busiest come those that already have a series. The sort is stable.
+    List<Counters> others = ranked.subList(Math.min(BUSIEST, ranked.size()), ranked.size());
+    others.sort(Comparator.comparing(Counters::hasOwnSeries).reversed());
     for (int i = 0; i < ranked.size(); i++) {
       ranked.get(i).setOverflow(i < MAX_SERIES ? null : overflow);
     }

@@ -12,24 +12,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Totals the usage of one table, account or access key. Thread-safe. */
 final class Counters {
-  // The positions of the totals. The latency buckets follow.
-  static final int READ_HALF_UNITS = 0;
-  static final int WRITE_HALF_UNITS = 1;
-  static final int CAPACITY_THROTTLES = 2;
-  static final int ACCOUNT_THROTTLES = 3;
-  static final int OVERLOAD_THROTTLES = 4;
-  static final int MICROS = 5;
-  static final int BUCKETS = 6;
+  // The totals are in one array, so that it is easy to copy and compare. These are the positions.
+  private static final int READ_HALF_UNITS = 0;
+  private static final int WRITE_HALF_UNITS = 1;
+  private static final int MICROS = 2;
+
+  /** The first of the totals for each {@link Throttle}. */
+  private static final int THROTTLES = 3;
+
+  /** The first of the request counts for each latency bucket. */
+  private static final int BUCKETS = THROTTLES + Throttle.values().length;
 
   private static final int SIZE = BUCKETS + RequestStatistics.BUCKET_BOUNDS.size() + 1;
-  private static final Map<Integer, String> THROTTLE_REASONS =
-      Map.of(
-          CAPACITY_THROTTLES,
-          "capacity",
-          ACCOUNT_THROTTLES,
-          "account",
-          OVERLOAD_THROTTLES,
-          "overload");
 
   private final LongAdder[] totals =
       Stream.generate(LongAdder::new).limit(SIZE).toArray(LongAdder[]::new);
@@ -54,12 +48,32 @@ final class Counters {
     return overflow == null;
   }
 
-  void add(int position, long amount) {
+  /** Counts a completed request, given its position in {@link RequestStatistics#BUCKET_BOUNDS}. */
+  void addRequest(int latencyBucket, long nanos) {
+    add(BUCKETS + latencyBucket, 1);
+    add(MICROS, nanos / 1000);
+  }
+
+  void addThrottle(Throttle reason) {
+    add(positionOf(reason), 1);
+  }
+
+  /** Counts consumed capacity, in halves of a capacity unit. */
+  void addCapacity(boolean write, long halfUnits) {
+    add(write ? WRITE_HALF_UNITS : READ_HALF_UNITS, halfUnits);
+  }
+
+  private void add(int position, long amount) {
     totals[position].add(amount);
     Counters sum = overflow;
     if (sum != null) {
       sum.add(position, amount);
     }
+  }
+
+  
+  private static int positionOf(Throttle reason) {
+    return switch (reason) { case CAPACITY -> THROTTLES; case ACCOUNT -> THROTTLES + 1; case OVERLOAD -> THROTTLES + 2; };
   }
 
   private long[] read() {
@@ -90,7 +104,7 @@ final class Counters {
         Arrays.stream(rates, BUCKETS, SIZE).sum(),
         rates[READ_HALF_UNITS] / 2,
         rates[WRITE_HALF_UNITS] / 2,
-        Arrays.stream(rates, CAPACITY_THROTTLES, MICROS).sum(),
+        Arrays.stream(rates, THROTTLES, BUCKETS).sum(),
         rates[MICROS] / 1e6);
   }
 
@@ -116,17 +130,16 @@ final class Counters {
             "Consumed write capacity",
             labels,
             now[WRITE_HALF_UNITS] / 2.0));
-    THROTTLE_REASONS.forEach(
-        (position, reason) -> {
-          Map<String, String> withReason = new HashMap<>(labels);
-          withReason.put("reason", reason);
-          metrics.add(
-              new Metric(
-                  prefix + "_throttles_total",
-                  "Refusals by a quota or by overload",
-                  withReason,
-                  (double) now[position]));
-        });
+    for (Throttle reason : Throttle.values()) {
+      Map<String, String> withReason = new HashMap<>(labels);
+      withReason.put("reason", reason.label());
+      metrics.add(
+          new Metric(
+              prefix + "_throttles_total",
+              "Refusals by a quota or by overload",
+              withReason,
+              (double) now[positionOf(reason)]));
+    }
     return metrics.build();
   }
 

@@ -36,7 +36,7 @@ final class KeySample {
   }
 
   /** Adds each key's estimated number of accesses to {@code totals}. */
-  void estimate(Map<Key, Double> totals) {
+  void addEstimatesTo(Map<Key, Double> totals) {
     double weight = Math.max(1, (double) accesses.get() / SIZE);
     IntStream.range(0, SIZE)
         .mapToObj(keys::get)

@@ -9,7 +9,6 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,14 +16,16 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link Usage} and its metrics. Call {@link #rotate} every {@link #INTERVAL}.
- * Thread-safe, and never blocks.
+ * Counts the requests, capacity and throttles of each table, account and access key, and samples
+ * the partition keys that they access. Thread-safe, and never blocks.
+ *
+ * <p>Metrics show totals. {@link Usage} shows rates, which are averaged over the previous period
+ * and the current one. Call {@link #rotate} every {@link #INTERVAL} to begin a new period.
  */
 public final class UsageTracker implements Usage {
   public static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -35,7 +36,7 @@ public final class UsageTracker implements Usage {
   private final CounterSet accounts = new CounterSet();
   private final CounterSet accessKeys = new CounterSet();
 
-  /** The time since one rotation, and the keys that were accessed until the next. */
+  /** The time from one rotation to the next, with a sample of the keys accessed during it. */
   private record Period(long startNanos, KeySample keys) {}
 
   private volatile Period previous;
@@ -61,57 +62,51 @@ public final class UsageTracker implements Usage {
       int bucket,
       long nanos) {
     String account = caller.account();
-    int throttle = throttleOf(error);
-    // addThrottle has already counted these for the table and the account.
-    int uncounted = throttle == Counters.CAPACITY_THROTTLES ? -1 : throttle;
-    add(accounts.get(account, ""), uncounted, bucket, nanos);
+    Throttle throttle = Throttle.of(error);
     if (caller.grant() != null) {
-      add(accessKeys.get(account, caller.grant().keyName()), throttle, bucket, nanos);
+      count(accessKeys.get(account, caller.grant().keyName()), throttle, bucket, nanos);
     }
-    for (String table :
-        named.size() == 1
-            ? List.of(named.get(0).name())
-            : named.stream().map(TableRef::name).distinct().toList()) {
+    // For tables and accounts, addThrottle has already counted the refusals for lack of capacity.
+    Throttle uncounted = throttle == Throttle.CAPACITY ? null : throttle;
+    count(countersOfAccount(account), uncounted, bucket, nanos);
+    for (String table : distinctNames(named)) {
       // Clients choose the names, so only those of existing tables may create counters.
       if (directory.expectedInstance(account, table) != null) {
-        add(tables.get(account, table), uncounted, bucket, nanos);
+        count(tables.get(account, table), uncounted, bucket, nanos);
       }
     }
   }
 
-  /** Returns the position of the counter for an error, or -1 if the request was not throttled. */
-  private static int throttleOf(@Nullable ServiceException error) {
-    if (!(error instanceof ThrottledException)) {
-      return -1;
+  private static List<String> distinctNames(List<TableRef> named) {
+    if (named.size() == 1) {
+      // Nearly every request takes this path, so it avoids the cost of a stream.
+      return List.of(named.get(0).name());
     }
-    return switch (error.type()) {
-      case REQUEST_LIMIT_EXCEEDED -> Counters.ACCOUNT_THROTTLES;
-      case SERVICE_UNAVAILABLE -> Counters.OVERLOAD_THROTTLES;
-      default -> Counters.CAPACITY_THROTTLES;
-    };
+    return named.stream().map(TableRef::name).distinct().toList();
   }
 
-  private static void add(Counters counters, int throttle, int bucket, long nanos) {
-    counters.add(Counters.BUCKETS + bucket, 1);
-    counters.add(Counters.MICROS, nanos / 1000);
-    if (throttle >= 0) {
-      counters.add(throttle, 1);
+  private static void count(
+      Counters counters, @Nullable Throttle throttle, int bucket, long nanos) {
+    counters.addRequest(bucket, nanos);
+    if (throttle != null) {
+      counters.addThrottle(throttle);
     }
   }
 
-  /** Counts capacity that a table or one of its indexes has consumed. */
+  /** Counts capacity that a table or one of its indexes has consumed, in halves of a unit. */
   public void addCapacity(TableDefinition table, boolean write, long halfUnits) {
-    add(table, write ? Counters.WRITE_HALF_UNITS : Counters.READ_HALF_UNITS, halfUnits);
+    tables.get(table.account(), table.name()).addCapacity(write, halfUnits);
+    countersOfAccount(table.account()).addCapacity(write, halfUnits);
   }
 
   /** Counts a refusal for lack of capacity, which may concern only part of a request. */
   public void addThrottle(TableDefinition table) {
-    add(table, Counters.CAPACITY_THROTTLES, 1);
+    tables.get(table.account(), table.name()).addThrottle(Throttle.CAPACITY);
+    countersOfAccount(table.account()).addThrottle(Throttle.CAPACITY);
   }
 
-  private void add(TableDefinition table, int position, long amount) {
-    tables.get(table.account(), table.name()).add(position, amount);
-    accounts.get(table.account(), "").add(position, amount);
+  private Counters countersOfAccount(String account) {
+    return accounts.get(account, "");
   }
 
   /** Counts an access to a partition of a table or, unless the index is empty, of an index. */
@@ -143,8 +138,8 @@ public final class UsageTracker implements Usage {
   @Override
   public List<HotKey> partitionKeys() {
     Map<KeySample.Key, Double> accesses = new HashMap<>();
-    previous.keys().estimate(accesses);
-    current.keys().estimate(accesses);
+    previous.keys().addEstimatesTo(accesses);
+    current.keys().addEstimatesTo(accesses);
     double seconds = windowSeconds();
     List<HotKey> keys = new ArrayList<>();
     accesses.forEach(
@@ -164,32 +159,36 @@ public final class UsageTracker implements Usage {
 
   /** Returns the counters of tables and accounts. */
   public List<Metric> metrics() {
-    return mapSeries(counters -> counters::metrics).stream().flatMap(metrics -> metrics).toList();
+    return series().stream().flatMap(Series::metrics).toList();
   }
 
   @Override
   public List<Histogram> latencies() {
-    return mapSeries(counters -> counters::latencies);
+    return series().stream().map(Series::latencies).toList();
   }
 
-  /** Applies a function to each series' counters, and then to its prefix and labels. */
-  private <T> List<T> mapSeries(
-      Function<Counters, BiFunction<String, Map<String, String>, T>> reader) {
-    List<T> results = new ArrayList<>();
-    tables
-        .series()
-        .forEach(
-            (name, counters) ->
-                results.add(
-                    reader
-                        .apply(counters)
-                        .apply("table", Map.of("account", name.account(), "table", name.name()))));
-    accounts
-        .series()
-        .forEach(
-            (name, counters) ->
-                results.add(
-                    reader.apply(counters).apply("account", Map.of("account", name.account()))));
-    return results;
+  /** The counters of one table or account, and the prefix and labels of their metrics. */
+  private record Series(String prefix, Map<String, String> labels, Counters counters) {
+    Stream<Metric> metrics() {
+      return counters.metrics(prefix, labels);
+    }
+
+    Histogram latencies() {
+      return counters.latencies(prefix, labels);
+    }
+  }
+
+  private List<Series> series() {
+    List<Series> series = new ArrayList<>();
+    for (Map.Entry<CounterSet.Name, Counters> table : tables.series().entrySet()) {
+      CounterSet.Name name = table.getKey();
+      Map<String, String> labels = Map.of("account", name.account(), "table", name.name());
+      series.add(new Series("table", labels, table.getValue()));
+    }
+    for (Map.Entry<CounterSet.Name, Counters> account : accounts.series().entrySet()) {
+      Map<String, String> labels = Map.of("account", account.getKey().account());
+      series.add(new Series("account", labels, account.getValue()));
+    }
+    return series;
   }
 }

@@ -14,8 +14,7 @@ class CounterSetTest {
   void boundsSeriesButRanksEverything() {
     CounterSet tables = new CounterSet();
     for (int i = 1; i <= 1000; i++) {
-      tables.get("a", "t" + i).add(Counters.BUCKETS, 1);
-      tables.get("a", "t" + i).add(Counters.MICROS, i);
+      tables.get("a", "t" + i).addRequest(0, i * 1000L);
     }
     assertEquals(CounterSet.MAX_SERIES + 1, tables.series().size());
     assertEquals(
@@ -29,7 +28,7 @@ class CounterSetTest {
     assertTrue(tables.series().containsKey(new CounterSet.Name("a", "t1000")), "the busiest");
 
     for (int rotation = 0; rotation < 365; rotation++) {
-      tables.get("a", "t1000").add(Counters.BUCKETS, 1);
+      tables.get("a", "t1000").addRequest(0, 0);
       tables.rotate();
     }
     assertEquals(
