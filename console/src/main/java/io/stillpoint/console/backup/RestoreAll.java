@@ -138,17 +138,47 @@ final class RestoreAll {
   }
 
   private static String format(Plan plan) {
+    return Stream.of(
+            formatDeployment(plan), formatTables(plan), formatNotes(plan), formatKeys(plan))
+        .filter(part -> !part.isEmpty())
+        .collect(Collectors.joining("\n\n"));
+  }
+
+  private static String formatDeployment(Plan plan) {
+    if (plan.deployment() == null || plan.saved() == null) {
+      return "No saved state in the store applies to this recovery, so this plan has no keys and may include deleted tables.";
+    }
+    return "Deployment " + plan.deployment() + ", last saved " + Formats.time(plan.saved()) + ".";
+  }
+
+  private static String formatTables(Plan plan) {
     TextTable tables = new TextTable("ACCOUNT", "TABLE", "ACTION", "DATA", "INSTANCE", "SETTINGS");
-    List<String> notes = new ArrayList<>();
     for (TableStep table : plan.tables()) {
-      String kind = table.source().startsWith("backups/") ? "backup of " : "archive at ";
       tables.row(
           table.account(),
           table.table(),
           Formats.words(table.action().name()),
-          table.time() == null ? "" : kind + Formats.time(table.time()),
+          formatData(table),
           table.instance(),
           String.join(", ", table.settings()));
+    }
+    return tables.toString();
+  }
+
+  private static String formatData(TableStep table) {
+    if (table.time() == null) {
+      return "";
+    }
+    return switch (table.sourceKind()) {
+      case BACKUP -> "backup of " + Formats.time(table.time());
+      case ARCHIVE -> "archive at " + Formats.time(table.time());
+      case NONE -> "";
+    };
+  }
+
+  private static String formatNotes(Plan plan) {
+    List<String> notes = new ArrayList<>();
+    for (TableStep table : plan.tables()) {
       if (!table.note().isEmpty()) {
         notes.add(table.table() + ": " + table.note());
       }
@@ -158,22 +188,17 @@ final class RestoreAll {
                 .formatted(table.table(), table.pausedTtl()));
       }
     }
+    return String.join("\n", notes);
+  }
+
+  private static String formatKeys(Plan plan) {
+    if (plan.keys().isEmpty()) {
+      return "";
+    }
     TextTable keys = new TextTable("KEY", "ACTION", "NOTE");
     for (KeyStep key : plan.keys()) {
       keys.row(key.name(), Formats.words(key.action().name()), key.note());
     }
-    return Stream.of(
-            plan.deployment() == null
-                ? "No saved state in the store applies to this recovery, so this plan has no keys and may include deleted tables."
-                : "Deployment "
-                    + plan.deployment()
-                    + ", last saved "
-                    + Formats.time(plan.saved())
-                    + ".",
-            tables.toString(),
-            String.join("\n", notes),
-            plan.keys().isEmpty() ? "" : keys.toString())
-        .filter(part -> !part.isEmpty())
-        .collect(Collectors.joining("\n\n"));
+    return keys.toString();
   }
 }

@@ -65,6 +65,13 @@ public interface DisasterRecovery {
     BLOCKED
   }
 
+  /** Where the data of a table comes from. */
+  enum SourceKind {
+    BACKUP,
+    ARCHIVE,
+    NONE
+  }
+
   /**
    * The plan for one table. Strings are empty where they do not apply.
    *
@@ -79,6 +86,7 @@ public interface DisasterRecovery {
       String table,
       Action action,
       String source,
+      SourceKind sourceKind,
       @Nullable Instant time,
       String instance,
       List<String> settings,

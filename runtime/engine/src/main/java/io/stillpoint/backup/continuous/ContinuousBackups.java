@@ -67,7 +67,12 @@ public final class ContinuousBackups implements AutoCloseable {
    * @param window null if the manifest is damaged; only the end if the recovery period has passed
    * @param problem says which of these applies, or is empty
    */
-  public record Stored(String folder, @Nullable RecoveryWindow window, String problem) {}
+  public record Stored(String folder, @Nullable RecoveryWindow window, String problem) {
+    /** Returns the archive's ID, which is the last part of its folder ROOT/ACCOUNT/TABLE/ID/. */
+    public String id() {
+      return folder.split("/", -1)[3];
+    }
+  }
 
   public ContinuousBackups(
       BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
@@ -116,24 +121,24 @@ public final class ContinuousBackups implements AutoCloseable {
    */
   public TableArchives archives(String account, String table) {
     BackupStore store = stores.store();
-    List<SavedState> states =
-        SavedState.deployments(store).stream()
-            .flatMap(id -> SavedState.loadIntact(store, id).stream())
-            .toList();
-    return archives(account, table, states);
+    Listing<Archive> listing = Listing.archives(store, account, table);
+    // The saved states are large, and add only what this server does not know about timelines.
+    boolean needsStates =
+        listing.sources().stream()
+            .flatMap(archive -> Resolver.timeline(archive).stream())
+            .anyMatch(timeline -> !timelines.isKnown(timeline));
+    return archives(listing, needsStates ? SavedState.loadAllIntact(store) : List.of());
   }
 
   /** Like {@link #archives(String, String)}, for a table that this server can reach. */
   public TableArchives archives(TableDefinition existing) {
-    return archives(existing.account(), existing.name(), List.of()).withoutDisabled(existing);
+    Listing<Archive> listing =
+        Listing.archives(stores.store(), existing.account(), existing.name());
+    return archives(listing, List.of()).withoutDisabled(existing);
   }
 
-  private TableArchives archives(String account, String table, List<SavedState> states) {
-    return new TableArchives(
-        Listing.archives(stores.store(), account, table),
-        resolver(states),
-        growingFolders(),
-        clock.instant());
+  private TableArchives archives(Listing<Archive> listing, List<SavedState> states) {
+    return new TableArchives(listing, resolver(states), growingFolders(), clock.instant());
   }
 
   /**

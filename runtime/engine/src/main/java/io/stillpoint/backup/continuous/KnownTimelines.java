@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the backup store's users what this server knows about timelines. Does not block. */
@@ -23,6 +24,13 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
         .orElse(null);
   }
 
+  /** Returns whether a timeline is in an instance's history, which overrules all saved states. */
+  boolean isKnown(String timeline) {
+    return histories()
+        .flatMap(history -> history.timelines().stream())
+        .anyMatch(each -> each.id().equals(timeline));
+  }
+
   /**
    * Returns the IDs of the timelines from which the current ones do not descend.
    *
@@ -31,9 +39,7 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
   public Set<String> abandoned(List<SavedState> saved) {
     Set<String> abandoned = new HashSet<>();
     saved.forEach(state -> abandoned.addAll(state.abandonedTimelines()));
-    backends.instances().stream()
-        .flatMap(instance -> registry.timelines().history(instance.name()).stream())
-        .forEach(history -> update(abandoned, history));
+    histories().forEach(history -> update(abandoned, history));
     return abandoned;
   }
 
@@ -41,12 +47,16 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
   public Set<String> superseded(List<SavedState> saved) {
     Set<String> superseded = new HashSet<>();
     saved.forEach(state -> superseded.addAll(state.supersededTimelines()));
-    backends.instances().stream()
-        .flatMap(instance -> registry.timelines().history(instance.name()).stream())
+    histories()
         .flatMap(
             history -> history.timelines().stream().filter(each -> !each.equals(history.current())))
         .forEach(timeline -> superseded.add(timeline.id()));
     return superseded;
+  }
+
+  private Stream<History> histories() {
+    return backends.instances().stream()
+        .flatMap(instance -> registry.timelines().history(instance.name()).stream());
   }
 
   /** A timeline that began on an empty database competes with none, so it abandons none. */

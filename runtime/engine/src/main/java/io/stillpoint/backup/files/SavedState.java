@@ -81,6 +81,11 @@ public record SavedState(
     return deployments(store).stream().flatMap(id -> load(store, id).stream()).toList();
   }
 
+  /** Like {@link #loadAll}, but leaves out the damaged states. */
+  public static List<SavedState> loadAllIntact(BackupStore store) {
+    return deployments(store).stream().flatMap(id -> loadIntact(store, id).stream()).toList();
+  }
+
   /**
    * Reads a deployment's state, or returns empty if it has saved none.
    *

@@ -83,8 +83,7 @@ public final class StateSaver {
   public synchronized void run() {
     try {
       BackupStore store = service.stores().store();
-      // An empty directory is not in use, or not mounted.
-      if (service.stores().settings().store().s3() != null || !store.folders("").isEmpty()) {
+      if (isInUse(store)) {
         save(store);
       }
       problem = "";
@@ -97,46 +96,58 @@ public final class StateSaver {
     }
   }
 
+  /** An empty directory is not in use, or not mounted. A bucket counts once it is configured. */
+  private boolean isInUse(BackupStore store) {
+    boolean isBucket = service.stores().settings().store().s3() != null;
+    return isBucket || !store.folders("").isEmpty();
+  }
+
   private void save(BackupStore store) {
+    // The state's time must precede all that is read for it.
     Instant now = service.now();
     List<TableRegistration> rows = registry.listAll(TableData.defaultDeadline());
-    Map<String, String> active = keys.activeRows();
-    if (rows.isEmpty() && active.isEmpty() && service.findDeployment().isEmpty()) {
+    Map<String, String> activeKeys = keys.activeRows();
+    if (rows.isEmpty() && activeKeys.isEmpty() && service.findDeployment().isEmpty()) {
+      // A server that was never used leaves no state, which a recovery would offer as a choice.
       return;
     }
-    String id = service.deployment();
-    Optional<SavedState> previous = SavedState.loadIntact(store, id);
+    String deployment = service.deployment();
+    Optional<SavedState> previous = SavedState.loadIntact(store, deployment);
     if (previous.isEmpty()) {
       SavedState.requireKeys(store);
     }
-    new StoreOwner(registry).renew(store, id);
+    new StoreOwner(registry).renew(store, deployment);
     // After a recovery, the state may be the only record of a revocation.
     Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
-    List<SavedState.Table> known = previous.map(SavedState::tables).orElse(List.of());
     KnownTimelines timelines = service.continuous().timelines();
-    List<SavedState> earlier = previous.stream().toList();
     SavedState next =
         new SavedState(
-            id,
+            deployment,
             now,
-            describe(rows, known),
-            active,
+            describeTables(rows, previous.map(SavedState::tables).orElse(List.of())),
+            activeKeys,
             revoked,
-            timelines.abandoned(earlier),
-            timelines.superseded(earlier));
-    if (previous
-        .filter(next::matches)
-        .filter(state -> Duration.between(state.time(), now).abs().compareTo(HEARTBEAT) < 0)
-        .isEmpty()) {
+            timelines.abandoned(previous.stream().toList()),
+            timelines.superseded(previous.stream().toList()));
+    if (previous.isEmpty() || isOutdated(previous.get(), next)) {
       next.save(store);
     }
   }
 
-  /** Keeps the known definition of a table whose instance is down or has lost it. */
-  private List<SavedState.Table> describe(
-      List<TableRegistration> rows, List<SavedState.Table> known) {
-    Map<TableId, TableDefinition> definitions = new HashMap<>();
-    known.forEach(table -> definitions.put(table.id(), table.definition()));
+  private static boolean isOutdated(SavedState stored, SavedState next) {
+    // The age is negative if a clock was wrong.
+    Duration age = Duration.between(stored.time(), next.time());
+    return !next.matches(stored) || age.abs().compareTo(HEARTBEAT) >= 0;
+  }
+
+  /**
+   * Describes the registered tables, except those that are being deleted. A table whose definition
+   * cannot be read now keeps the one that was saved before.
+   */
+  private List<SavedState.Table> describeTables(
+      List<TableRegistration> rows, List<SavedState.Table> savedBefore) {
+    Map<TableId, TableDefinition> savedDefinitions = new HashMap<>();
+    savedBefore.forEach(table -> savedDefinitions.put(table.id(), table.definition()));
     Map<String, Map<TableId, StoredTable>> catalogs = new HashMap<>();
     List<SavedState.Table> tables = new ArrayList<>();
     for (TableRegistration row : rows) {
@@ -144,21 +155,29 @@ public final class StateSaver {
       if (stored != null && stored.state() != TableState.LIVE) {
         continue;
       }
-      TableDefinition definition = definitions.get(row.table());
-      try {
-        definition = stored == null ? definition : TableDocument.decode(stored.document());
-      } catch (IllegalArgumentException e) {
-        // Requests report the damaged definition. It must not stop the saving of other tables.
+      TableDefinition definition =
+          Optional.ofNullable(stored)
+              .flatMap(StateSaver::decode)
+              .orElse(savedDefinitions.get(row.table()));
+      if (definition == null || definition.status() != TableStatus.DELETING) {
+        tables.add(
+            new SavedState.Table(
+                row.table(), row.account(), row.name(), row.instance(), definition));
       }
-      if (definition != null && definition.status() == TableStatus.DELETING) {
-        continue;
-      }
-      tables.add(
-          new SavedState.Table(row.table(), row.account(), row.name(), row.instance(), definition));
     }
     return tables;
   }
 
+  private static Optional<TableDefinition> decode(StoredTable stored) {
+    try {
+      return Optional.of(TableDocument.decode(stored.document()));
+    } catch (IllegalArgumentException e) {
+      // Requests report the damaged definition. It must not stop the saving of other tables.
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the tables of an instance, or none if it is unavailable. */
   private Map<TableId, StoredTable> catalog(String instance) {
     try {
       return backends.unleased(instance).tables(TableData.defaultDeadline()).stream()

@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.backup.verify.DerivedSpace.Suspect;
 import io.stillpoint.backup.verify.DerivedSpace.Mismatch;
 import io.stillpoint.backup.verify.DerivedSpace.Suspect;
 import io.stillpoint.engine.item.write.WriteContributors;

@@ -38,7 +38,7 @@ final class BackupMutants {
                 "recovers a key that another deployment has revoked",
                 TESTS + "DisasterRecoveryTest#restoresKeysExceptRevokedOnes",
                 "BKP-8/revoked")
-            .edit("backup/recovery/SourceSelector.java", "revoked.addAll(each.revoked());", ""),
+            .edit("backup/recovery/Deployments.java", "revoked.addAll(each.revoked());", ""),
         Mutant.ofEngine(
                 "recovers deleted tables",
                 TESTS + "DisasterRecoveryTest#restoresLatestStateOfEachTable",

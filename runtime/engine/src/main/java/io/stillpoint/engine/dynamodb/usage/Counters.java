@@ -71,9 +71,12 @@ final class Counters {
     }
   }
 
-  
   private static int positionOf(Throttle reason) {
-    return switch (reason) { case CAPACITY -> THROTTLES; case ACCOUNT -> THROTTLES + 1; case OVERLOAD -> THROTTLES + 2; };
+    return switch (reason) {
+      case CAPACITY -> THROTTLES;
+      case ACCOUNT -> THROTTLES + 1;
+      case OVERLOAD -> THROTTLES + 2;
+    };
   }
 
   private long[] read() {

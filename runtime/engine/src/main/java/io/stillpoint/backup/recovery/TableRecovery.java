@@ -1,0 +1,263 @@
+package io.stillpoint.backup.recovery;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.RecoveredTable;
+import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.DisasterRecovery.Action;
+import io.stillpoint.backup.admin.DisasterRecovery.SourceKind;
+import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.continuous.RestoreSource;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.backup.request.BackupAdmin;
+import io.stillpoint.backup.request.BackupOperations;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.RestoreSummary;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.model.TableRef;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans or starts the restore of one table in a disaster recovery. A failure blocks only that
+ * table. Use it for one call, which blocks.
+ */
+final class TableRecovery {
+  /** What the recoveries of all tables share. */
+  record Context(
+      BackupService service,
+      BackupOperations operations,
+      TableOperations tables,
+      SourceSelector selector,
+      DisasterRecovery.Request request) {}
+
+  private final Context context;
+  private final SourceSelector selector;
+  private final SourceSelector.Choice choice;
+
+  // The details of the TableStep. Each is set once it is known, so that a blocked step shows it.
+  private @Nullable Instant time;
+  private String instance = "";
+  private List<String> settings = List.of();
+  private String pausedTtl = "";
+  private String jobId = "";
+
+  TableRecovery(Context context, SourceSelector.Choice choice) {
+    this.context = context;
+    this.choice = choice;
+    selector = context.selector();
+  }
+
+  /** Returns what remains to do, after starting the restore if the mode allows it. */
+  TableStep run(Mode mode) {
+    try {
+      return decide(mode);
+    } catch (StorageException | ServiceException | BackupException e) {
+      return step(Action.BLOCKED, Throwables.message(e));
+    }
+  }
+
+  private TableStep decide(Mode mode) {
+    TableInfo existing = findExisting();
+    SavedState.Table saved = choice.saved();
+    if (existing != null && saved != null && existing.definition().id().equals(saved.id())) {
+      return step(Action.SKIP, "It has not been lost.");
+    }
+    RestoreSource source = choice.source();
+    if (source == null) {
+      return explainMissingSource();
+    }
+    boolean recoveredTableExists = existing != null && isRecoveredFrom(existing, source);
+    if (!recoveredTableExists && selector.wasRecoveredBefore(source)) {
+      return step(Action.SKIP, "It was recovered, and deleted since. See --deleted.");
+    }
+    TableDefinition definition = selector.latestDefinition(source, saved);
+    settings = RecoveredTable.describeSettings(definition);
+    pausedTtl = definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute).orElse("");
+    if (existing != null) {
+      return describeExisting(existing, source);
+    }
+    if (!choice.problem().isEmpty()) {
+      return step(Action.BLOCKED, choice.problem());
+    }
+    return restore(source, definition, mode);
+  }
+
+  private @Nullable TableInfo findExisting() {
+    TableName name = choice.table();
+    try {
+      return context
+          .tables()
+          .find(name.account(), TableRef.of(name.name()), TableData.defaultDeadline());
+    } catch (ServiceException e) {
+      if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private static boolean isRecoveredFrom(TableInfo table, RestoreSource source) {
+    return table
+        .definition()
+        .setting(RestoreSummary.ORIGIN)
+        .equals(Optional.of(source.table().id()));
+  }
+
+  private TableStep explainMissingSource() {
+    if (!choice.problem().isEmpty()) {
+      return step(Action.BLOCKED, choice.problem());
+    }
+    if (choice.saved() != null) {
+      return step(
+          Action.BLOCKED, "It has neither a backup nor an archive, so it cannot be restored.");
+    }
+    return step(
+        Action.SKIP, "It was deleted, or belongs to another deployment. See --deleted and --from.");
+  }
+
+  /** Tells whether the table that has the name is the recovered one, and how far it has come. */
+  private TableStep describeExisting(TableInfo existing, RestoreSource source) {
+    if (existing.status() == TableStatus.DELETING) {
+      return step(Action.BLOCKED, "A table with this name is being deleted. Try again shortly.");
+    }
+    if (!isRecoveredFrom(existing, source)) {
+      return step(
+          Action.BLOCKED, "Another table has this name. Delete it, or restore to a new name.");
+    }
+    TableDefinition table = existing.definition();
+    instance = existing.instance();
+    time = table.setting(RestoreSummary.SETTING).map(RestoreSummary::time).orElse(null);
+    if (table.setting(TimeToLive.SETTING).isPresent()) {
+      // TTL has been resumed.
+      pausedTtl = "";
+    }
+    if (existing.status() != TableStatus.CREATING) {
+      return step(Action.RESTORED, "");
+    }
+    List<BackupJob> jobs =
+        context.service().jobs().active(job -> job.table().id().equals(table.id()));
+    if (jobs.isEmpty()) {
+      return step(Action.BLOCKED, "Its restore has just ended. See job:list, and try again.");
+    }
+    jobId = jobs.get(jobs.size() - 1).id();
+    return step(Action.RESTORING, "");
+  }
+
+  private TableStep restore(RestoreSource source, TableDefinition definition, Mode mode) {
+    time = source.time();
+    List<String> notes = caveats(source, definition);
+    instance = place(notes);
+    // A dry run also plans the table, so that it reports an invalid definition.
+    TableDefinition table = planTable(source, definition);
+    if (mode == Mode.DRY_RUN) {
+      return step(Action.RESTORE, String.join(" ", notes));
+    }
+    BackupJob job =
+        withSource(context.service().newJob(BackupJob.Kind.RESTORE, table), source)
+            .with(BackupJob.Parameter.SETTINGS, TableDocument.encode(definition).utf8());
+    jobId = context.operations().startRestore(job, instance).id();
+    return step(Action.RESTORING, String.join(" ", notes));
+  }
+
+  /** Returns the ways in which the source's data may differ from the lost table. */
+  private List<String> caveats(RestoreSource source, TableDefinition definition) {
+    List<String> caveats = new ArrayList<>();
+    if (source.table().isMigrating()) {
+      caveats.add(
+          "It was backed up during its migration, so it may be incomplete. It will be writable and will not follow its source.");
+    }
+    if (selector.hasForked(source)) {
+      caveats.add(
+          "Its database was rolled back. For its other histories, see archive:list and --use.");
+    } else if (selector.predatesRollback(source)) {
+      caveats.add(
+          "Its database was rolled back or lost later, so this data may have writes that the table no longer had.");
+    }
+    if (ChangeLogSettings.of(definition).hasRecovery() && !selector.hasArchive(source)) {
+      caveats.add("The store has no usable archive of it, so later writes are missing.");
+    }
+    return caveats;
+  }
+
+  /**
+   * Returns the instance that the operator has named, or else the table's former one, or else the
+   * configured placement. Adds a note if the former instance cannot take the table.
+   */
+  private String place(List<String> notes) {
+    String name = choice.table().name();
+    String requested = context.request().instance();
+    SavedState.Table saved = choice.saved();
+    if (requested == null && saved != null) {
+      try {
+        return context.tables().place(name, saved.instance(), TableData.defaultDeadline());
+      } catch (ServiceException e) {
+        notes.add("It was on '" + saved.instance() + "', which is not available here.");
+      }
+    }
+    return context.tables().place(name, requested, TableData.defaultDeadline());
+  }
+
+  /** Returns the definition of the new table, which records where it comes from. */
+  private TableDefinition planTable(RestoreSource source, TableDefinition definition) {
+    RestoreSummary summary =
+        new RestoreSummary(
+            source instanceof RestoreSource.Backup backup ? backup.info().arn() : "",
+            new JsonFields(context.tables().describe(definition)).text("TableArn"),
+            source.time());
+    return context
+        .operations()
+        .planRestore(definition, BackupAdmin.target(choice.table().name()), summary)
+        .table()
+        .with(RestoreSummary.ORIGIN, source.table().id());
+  }
+
+  private static BackupJob withSource(BackupJob job, RestoreSource source) {
+    if (source instanceof RestoreSource.Backup) {
+      return job.with(BackupJob.Parameter.FOLDER, source.folder());
+    }
+    Instant end = source.time();
+    return job.with(
+        BackupJob.Parameter.SOURCE,
+        new RecoveryWindow(source.folder(), source.table(), end, end).source(end));
+  }
+
+  private TableStep step(Action action, String note) {
+    RestoreSource source = choice.source();
+    return new TableStep(
+        choice.table().account(),
+        choice.table().name(),
+        action,
+        source == null ? "" : source.folder(),
+        kindOf(source),
+        time,
+        instance,
+        settings,
+        pausedTtl,
+        jobId,
+        note);
+  }
+
+  private static SourceKind kindOf(@Nullable RestoreSource source) {
+    if (source == null) {
+      return SourceKind.NONE;
+    }
+    return source instanceof RestoreSource.Backup ? SourceKind.BACKUP : SourceKind.ARCHIVE;
+  }
+}
