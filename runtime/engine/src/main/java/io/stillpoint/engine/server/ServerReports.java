@@ -1,6 +1,5 @@
 package io.stillpoint.engine.server;
 
-import static io.stillpoint.engine.catalog.StoredFields.text;
 
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
@@ -9,8 +8,6 @@ import io.stillpoint.engine.catalog.ServerRegistry.Peer;
 import io.stillpoint.engine.catalog.ServerRegistry.Reach;
 import io.stillpoint.engine.catalog.ServerRegistry.Report;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Converts between a server's summary and its report in the metadata store. */
