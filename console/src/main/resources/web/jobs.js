@@ -8,18 +8,19 @@ import { badge, bar, caption, card, chip, el, empty, paged, problem, table, tabl
 
 const PAGE_SIZE = 20;
 const RECENT_MILLIS = 600_000;
-const CANCELABLE = ['backup', 'restore', 'import', 'export', 'verify'];
-const ACTIONS_BY_STATE = { MOVING: ['abort'], CUT_OVER: ['back', 'finish'] };
 
-const KINDS = { delete: 'Backup deletion', backfill: 'Index backfill', ttl: 'TTL deletion', verify: 'Verification' };
 
-const kindOf = (job) => KINDS[job.kind] ?? format.words(job.kind);
-const stateOf = (job) => badge(job.state === 'COMPLETED' && job.problem ? 'WARNING' : job.state);
+const stateOf = (job) => {
+  if (job.stalled) return badge('STALLED');
+  return badge(job.stage === 'COMPLETED' && job.problemCode !== 'NONE' ? 'WARNING' : job.state);
+};
 const nameOf = ({ account, table: name }) => el('strong', tableLink(account, name));
 
-/** A schedule can queue a backup of every table at once. */
-const runningFirst = (jobs) =>
-  jobs.filter((job) => !job.finished).sort((a, b) => (a.state === 'QUEUED') - (b.state === 'QUEUED'));
+const STAGE_ORDER = ['HALTED', 'RUNNING', 'QUEUED', 'CONTINUOUS'];
+
+/** A schedule can queue a backup of every table at once. Swaps have rows of their own, which show their route. */
+const runningFirst = (jobs) => jobs.filter((job) => !job.finished && job.kind !== 'swap')
+  .sort((a, b) => STAGE_ORDER.indexOf(a.stage) - STAGE_ORDER.indexOf(b.stage));
 
 export function progressBar(label, { done, total, perSecond, secondsLeft }) {
   const fraction = total > 0 ? Math.min(1, done / total) : null;
@@ -48,33 +49,32 @@ function swapRow(swap, swaps) {
   const route = [chip(swap.servingInstance), ' → ', chip(swap.otherInstance)];
   if (['CUT_OVER', 'FINISHING'].includes(swap.state)) route.reverse();
   const members = swaps.filter((other) => other.id === swap.id);
-  const actions = members.some((member) => member.needsRecovery) ? [] : ACTIONS_BY_STATE[swap.state];
   return el('.task', { key: swap.id + swap.table },
     el('div',
       nameOf(swap),
       el('.caption', route, members.length > 1 && ` with ${format.plural(members.length - 1, 'other')}`)),
     badge(swap.needsRecovery ? 'NEEDS_RECOVERY' : swap.state),
     el('div', swapProgress(swap), problem(swap.problem)),
-    el('.actions', actions?.map((action) => swapButton(action, members))));
+    el('.actions', swap.actions.map((action) => swapButton(action.toLowerCase(), members))));
 }
 
 function jobRow(job) {
   return el('.task', { key: job.id },
-    el('div', nameOf(job), caption(kindOf(job))),
+    el('div', nameOf(job), caption(job.title)),
     stateOf(job),
     el('div',
-      job.finished
+      job.finished || job.stage === 'CONTINUOUS'
         ? caption(format.plural(job.progress.done, 'item'), `Started ${format.time(job.startedAt)}`)
         : progressBar(format.words(job.state), job.progress),
       problem(job.problem)),
-    el('.actions', !job.finished && job.state !== 'STOPPING' && CANCELABLE.includes(job.kind) && cancelButton(job)));
+    el('.actions', job.actions.includes('CANCEL') && cancelButton(job)));
 }
 
 /** Lists the open swaps and jobs that pass a test, and the last ended job if it is recent or failed. May be null. */
 export function recentJobs(test) {
   const jobs = use('jobs').data?.filter(test) ?? [];
   const last = jobs.findLast((job) => job.finished);
-  const matters = last && (last.state === 'FAILED' || Date.now() - Date.parse(last.startedAt) < RECENT_MILLIS);
+  const matters = last && (last.stage === 'FAILED' || Date.now() - Date.parse(last.startedAt) < RECENT_MILLIS);
   const swaps = use('swaps').data ?? [];
   const rows = [
     ...swaps.filter((swap) => swap.state !== 'ENDED' && test(swap)).map((swap) => swapRow(swap, swaps)),
@@ -84,26 +84,15 @@ export function recentJobs(test) {
     withData('jobs', () => paged('recent', rows, PAGE_SIZE / 4, (page) => page)));
 }
 
-function backfillRow(backfill) {
-  return el('.task',
-    el('div', el('strong', backfill.table), caption(`Index ${backfill.index}`)),
-    badge(backfill.state),
-    el('div', progressBar('Scanning', { done: backfill.items }), problem(backfill.problem)));
-}
-
 /** Lists the open swaps and the unfinished jobs. */
 export function activity() {
-  return card('Swaps and jobs', null, withData(['swaps', 'jobs', 'poller'], (swaps, jobs, poller) => {
+  return card('Swaps and jobs', null, withData(['swaps', 'jobs'], (swaps, jobs) => {
     const rows = [
       ...swaps.filter((swap) => swap.state !== 'ENDED').map((swap) => swapRow(swap, swaps)),
       ...runningFirst(jobs).map(jobRow),
-      // A backfill with a problem is also a job, on every server.
-      ...poller.backfills
-        .filter((backfill) => !jobs.some((job) => job.kind === 'backfill' && job.table === backfill.table))
-        .map(backfillRow),
     ];
     return rows.length > 0 ? paged('activity', rows, PAGE_SIZE, (page) => page) : empty('Nothing is running',
-      'Swaps, backups, restores and index backfills appear here. Start a swap under ',
+      'Swaps, backups, restores, index backfills and other jobs appear here. Start a swap under ',
       el('a', { href: '#tables' }, 'Tables'), '.');
   }));
 }
@@ -124,10 +113,10 @@ function endedJobs(jobs) {
   if (ended.length === 0) return empty('No job ended in the last day');
   return paged('ended', ended, PAGE_SIZE, (page) => table(page, {
     Table: (job) => [nameOf(job), problem(job.problem)],
-    Job: kindOf,
+    Job: (job) => job.title,
     Outcome: stateOf,
     '#Items': (job) => format.count(job.progress.done),
-    '#Size': (job) => job.kind !== 'verify' && format.bytes(job.bytes),
+    '#Size': (job) => job.bytes > 0 && format.bytes(job.bytes),
     '#Started': (job) => format.time(job.startedAt),
   }));
 }

@@ -7,14 +7,16 @@ import { badge, bar, caption, card, chip, el, empty, paged, problem, tableLink, 
 
 const PAGE_SIZE = 20;
 
+const NEXT_STEPS = {
+  FINISH: 'Read-only. Stop writing to the source, and then run migration:finish.',
+  RESYNC: 'The copy has missed changes. Run migration:resync.',
+};
 const ADVICE = {
-  FOLLOWING: 'Read-only. Stop writing to the source, and then run migration:finish.',
   FINISHING: 'Keep the writers of the source stopped.',
-  STOPPED: 'The copy has missed changes. Run migration:resync.',
   FINISHED: 'The table is writable, and no longer follows the source.',
 };
 
-const pause = ({ state, comparisonTimeMillis }) => state === 'FOLLOWING' && comparisonTimeMillis > 0 &&
+const pause = ({ actions, comparisonTimeMillis }) => actions.includes('FINISH') && comparisonTimeMillis > 0 &&
   caption(`Finishing compares again, which takes about ${format.duration(comparisonTimeMillis / 1000)}.`);
 
 function progress({ state, progress: scanned, compared, differences }) {
@@ -31,10 +33,10 @@ const migrationRow = (migration) => el('.task', { key: `${migration.account}/${m
   el('div',
     el('strong', tableLink(migration.account, migration.table)),
     el('.caption', migration.source, ' → ', chip(migration.instance))),
-  badge(migration.state === 'STOPPED' ? 'NEEDS_RESYNC' : migration.state),
+  badge(migration.actions.includes('RESYNC') ? 'NEEDS_RESYNC' : migration.state),
   el('div',
     progress(migration),
-    caption(ADVICE[migration.state]),
+    caption(ADVICE[migration.state], ...migration.actions.map((action) => NEXT_STEPS[action])),
     pause(migration),
     migration.notes.map((note) => caption(note)),
     problem(migration.problem)),

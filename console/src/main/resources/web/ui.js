@@ -23,7 +23,7 @@ const TONES = {
     'FAILED', 'REFUSED', 'ABSENT', 'UNAVAILABLE', 'NEEDS_RECOVERY', 'REJECTED', 'QUARANTINED', 'UNRESOLVED',
     'UNREACHABLE', 'DAMAGED', 'NEEDS_RESYNC', 'UNSIGNED',
   ],
-  plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED', 'STOPPED'],
+  plain: ['IDLE', 'ENDED', 'QUEUED', 'CANCELED', 'STOPPED', 'CONTINUOUS'],
 };
 
 /** Shows a state. Any state without a listed tone is work in progress. */

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.SwapSummary.State;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.request.Caller;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,15 +32,15 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-3")
 class SwapCommandsTest {
   private static final SwapSummary MOVING =
-      swap("MOVING", "COPYING", new Progress(1000, 2000, Duration.ofSeconds(4)));
+      swap(State.MOVING, SwapPhase.COPYING, new Progress(1000, 2000, Duration.ofSeconds(4)));
 
   private final List<String> requests = new ArrayList<>();
 
-  private static SwapSummary swap(String state, String phase, Progress progress) {
+  private static SwapSummary swap(State state, SwapPhase phase, Progress progress) {
     return swap(state, phase, progress, false);
   }
 
-  private static SwapSummary swap(String state, String phase, Progress progress, boolean lost) {
+  private static SwapSummary swap(State state, SwapPhase phase, Progress progress, boolean lost) {
     return new SwapSummary(
         "id",
         Caller.DEFAULT_ACCOUNT,
@@ -44,7 +48,7 @@ class SwapCommandsTest {
         "local",
         "pg",
         state,
-        phase,
+        Optional.ofNullable(phase),
         progress,
         0,
         1000,
@@ -56,7 +60,8 @@ class SwapCommandsTest {
         Instant.EPOCH,
         Instant.EPOCH,
         lost,
-        "");
+        "",
+        state == State.CUT_OVER && !lost ? List.of(JobAction.BACK, JobAction.FINISH) : List.of());
   }
 
   private static TestShell shell(Map<String, ?> results) {
@@ -69,14 +74,14 @@ class SwapCommandsTest {
     TestShell.Answer await =
         arguments ->
             ((Predicate<SwapSummary>) arguments[2]).test(MOVING)
-                ? swap("CUT_OVER", "", Progress.NONE)
+                ? swap(State.CUT_OVER, null, Progress.NONE)
                 : MOVING;
     TestShell shell = shell(Map.of("await", await));
     shell.assertPrints(
         "swap:status Music",
         """
         TABLE SERVED BY STATE PROGRESS COPIED WRITE PAUSE
-        Music local moving to pg copying, 50%, 250 items/s, 4 s left \
+        Music local moving to pg copying, 50% of 2,000 items, 250 items/s, about 4 s left \
         1,000 items (87.9 KiB) + 7 changes 12 ms
 
         Run swap:status Music --wait to follow the progress.""");
@@ -89,13 +94,14 @@ class SwapCommandsTest {
     shell.assertPrints("swap:status Music --json", "\"perSecond\":250,\"secondsLeft\":4");
     shell.assertPrints("swap:status Music --wait", "WRITE PAUSE CHANGED SINCE CUTOVER");
     shell.assertPrints("swap:status Music --wait", "12 ms 42");
+    shell.assertPrints("swap:status Music --wait --json", "\"state\":\"CUT_OVER\",\"phase\":\"\"");
     shell.assertUsageError("swap:status --wait");
   }
 
   @Test
   void suggestsOnlyRecoveryForLostTable() {
     String status =
-        shell(Map.of("list", List.of(swap("CUT_OVER", "", Progress.NONE, true))))
+        shell(Map.of("list", List.of(swap(State.CUT_OVER, null, Progress.NONE, true))))
             .run("swap:status");
     assertTrue(status.contains("backend:recover"), status);
     assertFalse(status.contains("swap:finish") || status.contains("swap:back"), status);
@@ -103,7 +109,7 @@ class SwapCommandsTest {
 
   @Test
   void explainsFinishingState() {
-    shell(Map.of("list", List.of(swap("FINISHING", "PENDING", Progress.NONE))))
+    shell(Map.of("list", List.of(swap(State.FINISHING, SwapPhase.PENDING, Progress.NONE))))
         .assertPrints("swap:status", "finishing: deleting the old copy on pg");
   }
 

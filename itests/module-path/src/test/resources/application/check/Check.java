@@ -5,20 +5,21 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.EngineSettings;
+import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.EngineService;
+import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
-import io.stillpoint.engine.backend.settings.EngineSettings;
-import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.nio.file.Path;
@@ -69,7 +70,8 @@ public final class Check {
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     NameRegistry registry = NameRegistry.on(backends, () -> settings.current().home());
     TableDirectory tables = new TableDirectory(backends, registry);
-    ControlPlane control = new ControlPlane(backends, registry, tables);
+    JobMonitor jobs = new JobMonitor(registry);
+    ControlPlane control = new ControlPlane(backends, registry, tables, jobs);
     TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
     EngineService engine =
         new EngineService(
@@ -108,6 +110,7 @@ public final class Check {
     }
     engine.close();
     control.close();
+    jobs.close();
   }
 
   private static String call(RequestHandler engine, String operation, String body)

@@ -3,11 +3,14 @@ package io.stillpoint.console.backend;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.Snapshots;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.osgi.service.component.annotations.Component;
@@ -38,8 +41,12 @@ public final class BackendCopy extends ShellCommand {
   protected String execute() {
     Snapshots snapshots = require(snapshotService);
     ProgressReporter reporter =
-        new ProgressReporter(System.err, "The copy continues if the shell closes.");
-    LongConsumer progress = bytes -> reporter.update(() -> Formats.bytes(bytes) + " copied");
+        new ProgressReporter(
+            System.err, "The copy continues if the shell closes.", "Copying", Unit.BYTES);
+    long start = System.nanoTime();
+    LongConsumer progress =
+        bytes ->
+            reporter.update(new Progress(bytes, 0, Duration.ofNanos(System.nanoTime() - start)));
     long size = reporter.run("stillpoint-copy", () -> snapshots.copy(instance, file, progress));
     return "Copied " + Formats.bytes(size) + " to " + file + ".";
   }

@@ -54,9 +54,9 @@ public final class BackupList extends ReadOnlyCommand {
           row.name(),
           row.account(),
           row.table(),
-          Formats.words(row.state()),
+          Formats.words(row.state().name()),
           Formats.time(row.time()),
-          Formats.words(row.consistency()),
+          row.consistency().map(known -> Formats.words(known.name())).orElse(""),
           Formats.count(row.items()),
           Formats.bytes(row.bytes()));
     }

@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
@@ -31,18 +32,10 @@ public final class BackupVerify extends ReadOnlyCommand {
   @Override
   protected String execute() {
     Backups backups = require(backupService);
-    ProgressReporter reporter = new ProgressReporter(System.err, "Reading the backup.");
+    ProgressReporter reporter =
+        new ProgressReporter(System.err, "Reading the backup.", "Verifying", Unit.ITEMS);
     BackupSummary verified =
-        reporter.run(
-            "stillpoint-verify",
-            () ->
-                backups.verify(
-                    backup,
-                    progress ->
-                        reporter.update(
-                            () ->
-                                Formats.count(progress.done(), "item")
-                                    + reporter.timeLeft(progress.done(), progress.total()))));
+        reporter.run("stillpoint-verify", () -> backups.verify(backup, reporter::update));
     return "Backup "
         + verified.id()
         + " of '"

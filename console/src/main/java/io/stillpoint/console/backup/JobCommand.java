@@ -4,10 +4,9 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import java.util.Optional;
@@ -44,31 +43,16 @@ abstract class JobCommand extends ShellCommand {
   protected String execute() {
     String id = start();
     JobSummary job = follow(id);
-    if (job.finished() && !job.state().equals("COMPLETED")) {
-      throw CommandException.failed(
-          "The " + job.kind() + " of '" + job.table() + "' did not complete: " + job.problem());
+    if (job.finished() && job.stage() != Stage.COMPLETED) {
+      throw CommandException.failed(JobWait.notCompleted(job));
     }
     return job.finished()
         ? render(job)
         : output.render(job, running -> "Job " + id + " is running; see job:list.");
   }
 
-  /** Prints the progress of a job until it ends, unless the user does not wait. */
+  /** Shows the progress of a job until it ends, unless the user does not wait. */
   final JobSummary follow(String id) {
-    return require(jobService)
-        .await(
-            id,
-            running ->
-                !noWait
-                    && ProgressReporter.printToSession(
-                        ("Job "
-                                + id
-                                + " "
-                                + Formats.words(running.state())
-                                + ": "
-                                + JobList.formatProgress(running)
-                                + ". "
-                                + running.problem())
-                            .strip()));
+    return require(jobService).await(id, running -> !noWait && JobWait.showProgress(running));
   }
 }

@@ -3,6 +3,8 @@ package io.stillpoint.console.backup;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ProgressBar;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
@@ -10,7 +12,6 @@ import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
-import io.stillpoint.engine.admin.Progress;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
@@ -23,9 +24,9 @@ import picocli.CommandLine.Mixin;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
 @CommandName("job:list")
 @Command(
-    header = "Lists running and recent backups, restores, imports and exports.",
+    header = "Lists the background jobs of all servers, with their progress.",
     description =
-        "Also lists verifications, and index backfills and TTL jobs that have a problem. For swaps, see swap:status.",
+        "Covers backups, restores, imports, exports, verifications, swaps, migrations, index backfills and TTL deletion. Jobs on backups and verifications stay listed for a day after their end.",
     footer = "  job:list --json")
 public final class JobList extends ReadOnlyCommand {
   @Reference volatile Optional<Jobs> jobService;
@@ -37,7 +38,7 @@ public final class JobList extends ReadOnlyCommand {
     return output.render(require(jobService).list(), JobList::format);
   }
 
-  private static String format(List<JobSummary> jobs) {
+  static String format(List<JobSummary> jobs) {
     TextTable text =
         new TextTable("ID", "KIND", "TABLE", "STATE", "STARTED", "PROGRESS", "PROBLEM");
     for (JobSummary job : jobs) {
@@ -45,7 +46,7 @@ public final class JobList extends ReadOnlyCommand {
           job.id(),
           job.kind(),
           job.table(),
-          Formats.words(job.state()),
+          Formats.words(job.state().name()),
           Formats.time(job.startedAt()),
           formatProgress(job),
           job.problem());
@@ -54,14 +55,13 @@ public final class JobList extends ReadOnlyCommand {
   }
 
   static String formatProgress(JobSummary job) {
-    Progress progress = job.progress();
-    return "%s%s, %s items/s%s"
-        .formatted(
-            Formats.count(progress.done(), "item"),
-            job.kind().equals("verify") ? "" : " (" + Formats.bytes(job.bytes()) + ")",
-            Formats.count(progress.perSecond()),
-            progress.secondsLeft().isPresent()
-                ? ", about " + Formats.seconds(progress.secondsLeft()) + " left"
-                : "");
+    String size = job.bytes() > 0 ? " (" + Formats.bytes(job.bytes()) + ")" : "";
+    return job.finished()
+        ? Formats.count(job.progress().done(), "item")
+            + size
+            + ", "
+            + Formats.count(job.progress().perSecond())
+            + " items/s"
+        : ProgressBar.describe(job.progress(), Unit.ITEMS) + size;
   }
 }

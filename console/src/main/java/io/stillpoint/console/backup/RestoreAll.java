@@ -12,6 +12,7 @@ import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ final class RestoreAll {
         failures.add(name(table) + ": " + table.note());
       } else if (table.action() == Action.RESTORING) {
         JobSummary job = command.follow(table.job());
-        if (job.finished() && !job.state().equals("COMPLETED")) {
+        if (job.finished() && job.stage() != Stage.COMPLETED) {
           failures.add(name(table) + ": " + job.problem());
         } else if (job.finished() && !job.problem().isEmpty()) {
           warnings.add(job.problem());

@@ -1,28 +1,37 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.engine.admin.DetachedTask;
+import io.stillpoint.engine.admin.Progress;
 import java.io.PrintStream;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Runs a long task and prints its progress. The task continues if the shell closes (OPS-3). */
+/**
+ * Runs a long task and shows its {@link ProgressBar}. The task continues if the shell closes
+ * (OPS-3).
+ */
 public final class ProgressReporter {
   private final PrintStream err;
   private final String hint;
-  private final long startNanos = System.nanoTime();
-  private final AtomicReference<Supplier<String>> latest = new AtomicReference<>();
+  private final String activity;
+  private final Unit unit;
+  private final AtomicReference<Update> latest = new AtomicReference<>();
   private boolean hintPrinted;
+
+  private record Update(Progress progress, long bytes) {}
 
   /**
    * Creates a reporter.
    *
    * @param err the session's error stream, which keeps progress separate from the result; Gogo
    *     redirects {@code System.err} to it on the command's thread
-   * @param hint a line printed once, before the first progress line
+   * @param hint a line printed once, before the first progress
+   * @param activity what the task does, such as {@code Exporting}
    */
-  public ProgressReporter(PrintStream err, String hint) {
+  public ProgressReporter(PrintStream err, String hint, String activity, Unit unit) {
+    this.activity = activity;
+    this.unit = unit;
     this.err = err;
     this.hint = hint;
   }
@@ -38,42 +47,36 @@ public final class ProgressReporter {
   }
 
   /**
-   * Sets the next progress line. Never blocks, so a stalled client cannot make the task hold its
+   * Sets the progress to show next. Never blocks, so a stalled client cannot make the task hold its
    * snapshot longer.
    */
-  public void update(Supplier<String> progress) {
-    latest.set(progress);
+  public void update(Progress progress) {
+    update(progress, 0);
   }
 
-  /** Prints a progress line from the command's thread; returns false if the shell has closed. */
+  /** Like {@link #update(Progress)}, with the size of the processed items. */
+  public void update(Progress progress, long bytes) {
+    latest.set(new Update(progress, bytes));
+  }
+
+  /**
+   * Prints a line that is not part of the result, from the command's thread; returns false if the
+   * shell has closed.
+   */
   public static boolean printToSession(String line) {
     System.err.println(line);
     return !System.err.checkError();
   }
 
   private void print() {
-    Supplier<String> progress = latest.getAndSet(null);
-    if (progress == null) {
+    Update next = latest.getAndSet(null);
+    if (next == null) {
       return;
     }
     if (!hintPrinted) {
       hintPrinted = true;
       err.println(hint);
     }
-    err.println(progress.get());
-  }
-
-  /**
-   * Formats the estimated remaining time as a suffix for a progress line.
-   *
-   * @param total the total amount of work, or 0 if unknown
-   * @return the suffix, or an empty string if there is no estimate
-   */
-  public String timeLeft(long done, long total) {
-    if (done == 0 || done >= total) {
-      return "";
-    }
-    double seconds = (System.nanoTime() - startNanos) / 1e9 * (total - done) / done;
-    return ", about " + Formats.duration(Duration.ofSeconds((long) Math.ceil(seconds))) + " left";
+    ProgressBar.show(activity, next.progress(), unit, ProgressBar.sizeNote(next.bytes()));
   }
 }

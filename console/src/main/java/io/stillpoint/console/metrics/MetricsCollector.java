@@ -38,8 +38,7 @@ public final class MetricsCollector {
             new Probe<>("backends", server::backends),
             new Probe<>("configuration", server::configuration),
             new Probe<>("poller", server::poller),
-            new Probe<>("swaps", server::swaps),
-            new Probe<>("jobs", server::jobs));
+            new Probe<>("swaps", server::swaps));
   }
 
   @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -7,8 +7,6 @@ import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
-import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
@@ -38,7 +35,6 @@ public final class ServerMetrics {
   @Reference volatile Optional<ConfigurationFiles> configurationService;
   @Reference volatile Optional<Poller> pollerService;
   @Reference volatile Optional<Swaps> swapService;
-  @Reference volatile Optional<Jobs> jobService;
   @Reference volatile Optional<HealthMonitor> healthService;
   @Reference Instances instances;
 
@@ -116,10 +112,7 @@ public final class ServerMetrics {
             status.operations().size()));
     metrics.add(
         new Metric(
-            "index_backfills",
-            "Index backfills on this server",
-            Map.of(),
-            status.backfills().size()));
+            "index_backfills", "Unfinished index backfills", Map.of(), status.backfills().size()));
     status
         .lastPass()
         .ifPresent(
@@ -154,9 +147,9 @@ public final class ServerMetrics {
   List<Metric> swaps() {
     List<Metric> metrics = new ArrayList<>();
     for (SwapSummary swap : require(swapService).list()) {
-      if (!swap.state().equals("ENDED")) {
+      if (swap.state() != SwapSummary.State.ENDED) {
         Map<String, String> labels =
-            Map.of("account", swap.account(), "table", swap.table(), "state", swap.state());
+            Map.of("account", swap.account(), "table", swap.table(), "state", swap.state().name());
         metrics.add(
             new Metric(
                 "swap_age_seconds",
@@ -165,29 +158,6 @@ public final class ServerMetrics {
                 secondsSince(swap.startedAt())));
       }
     }
-    return metrics;
-  }
-
-  List<Metric> jobs() {
-    List<JobSummary> jobs = require(jobService).list();
-    List<Metric> metrics = new ArrayList<>();
-    jobs.stream()
-        .collect(Collectors.groupingBy(job -> Map.of("kind", job.kind(), "state", job.state())))
-        .forEach(
-            (labels, group) ->
-                metrics.add(
-                    new Metric(
-                        "jobs",
-                        "Unfinished jobs and those that ended in the last day",
-                        labels,
-                        group.size())));
-    long waiting = jobs.stream().filter(job -> !job.finished() && !job.problem().isEmpty()).count();
-    metrics.add(
-        new Metric(
-            "jobs_with_problems",
-            "Unfinished jobs that report a problem",
-            Map.of(),
-            (double) waiting));
     return metrics;
   }
 

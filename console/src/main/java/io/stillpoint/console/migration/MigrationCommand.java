@@ -2,13 +2,15 @@ package io.stillpoint.console.migration;
 
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
-import io.stillpoint.console.command.ProgressReporter;
+import io.stillpoint.console.command.ProgressBar;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.migration.admin.Migrations.State;
 import io.stillpoint.migration.admin.Migrations.Summary;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -33,32 +35,30 @@ abstract class MigrationCommand extends ShellCommand {
       Migrations migrations, String owner, String table, Predicate<Summary> condition) {
     for (int polls = 1; ; polls++) {
       Summary migration = migrations.find(owner, table);
-      if (migration.state().equals("FINISHED") || condition.test(migration)) {
+      if (migration.state() == State.FINISHED || condition.test(migration)) {
         return migration;
-      } else if (migration.state().equals("STOPPED")) {
+      } else if (migration.state() == State.STOPPED) {
         throw CommandException.failedWithOutput(
             render(List.of(migration)),
             "The migration of '"
                 + table
                 + "' has stopped. Remove the cause, and run migration:resync.");
-      } else if (migration.state().equals("UNSIGNED")) {
+      } else if (migration.state() == State.UNSIGNED) {
         throw CommandException.failedWithOutput(
             render(List.of(migration)),
             "This server does not run the migration of '" + table + "'.");
       }
-      String line =
-          "%s %s: %s, lag %s. %s"
-              .formatted(
-                  table,
-                  Formats.words(migration.state()),
-                  formatItems(migration.progress()),
-                  Formats.duration(migration.lag()),
-                  migration.problem());
-      if ((polls % POLLS_PER_REPORT == 0 && !ProgressReporter.printToSession(line.strip()))
+      if ((polls % POLLS_PER_REPORT == 0 && !showProgress(migration))
           || !Wait.pause(POLL_INTERVAL)) {
         throw CommandException.failed("Stopped waiting; see migration:status.");
       }
     }
+  }
+
+  private static boolean showProgress(Summary migration) {
+    String activity = migration.table() + " " + Formats.words(migration.state().name());
+    String lag = "Lag " + Formats.duration(migration.lag()) + ". ";
+    return ProgressBar.show(activity, migration.progress(), Unit.ITEMS, lag + migration.problem());
   }
 
   /** Waits until the copy is complete, and has the changes that were made before this call. */
@@ -69,7 +69,7 @@ abstract class MigrationCommand extends ShellCommand {
         owner,
         table,
         migration ->
-            migration.state().equals("FOLLOWING")
+            migration.state() == State.FOLLOWING
                 && migration.lag().plus(POLL_INTERVAL).toNanos() <= System.nanoTime() - start);
   }
 
@@ -87,7 +87,7 @@ abstract class MigrationCommand extends ShellCommand {
           AccountOption.unlessDefault(each.account()),
           each.source(),
           each.instance(),
-          Formats.words(each.state()),
+          Formats.words(each.state().name()),
           formatItems(each.progress()),
           each.lag().isZero() ? "" : Formats.duration(each.lag()),
           each.compared()

@@ -10,6 +10,7 @@ import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.migration.admin.Migrations.State;
 import io.stillpoint.migration.admin.Migrations.Summary;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Parameters;
         "Stop writing to the source first. Stillpoint checks that the source is quiet, but cannot fence it: a later write to the source is lost. The comparison reads the whole source, and continues if the shell closes.",
     footer = "  migration:finish Orders Customers")
 public final class MigrationFinish extends MigrationCommand {
-  private static final Set<String> CAUGHT_UP = Set.of("FOLLOWING", "FINISHING", "FINISHED");
+  private static final Set<State> CAUGHT_UP =
+      Set.of(State.FOLLOWING, State.FINISHING, State.FINISHED);
 
   @Reference volatile Optional<Migrations> migrationService;
 
@@ -61,7 +63,7 @@ public final class MigrationFinish extends MigrationCommand {
     List<Summary> open =
         tables.stream()
             .map(table -> migrations.find(account.id(), table))
-            .filter(each -> !each.state().equals("FINISHED"))
+            .filter(each -> each.state() != State.FINISHED)
             .toList();
     if (!force) {
       open.stream()
@@ -74,9 +76,9 @@ public final class MigrationFinish extends MigrationCommand {
         open.stream().map(each -> request(migrations, each.table())).collect(joining());
     List<Summary> ended =
         tables.stream()
-            .map(table -> await(migrations, table, each -> !each.state().equals("FINISHING")))
+            .map(table -> await(migrations, table, each -> each.state() != State.FINISHING))
             .toList();
-    if (!ended.stream().allMatch(each -> each.state().equals("FINISHED"))) {
+    if (!ended.stream().allMatch(each -> each.state() == State.FINISHED)) {
       throw CommandException.failedWithOutput(
           render(ended), failures + "A table that is not finished stays read-only.");
     }

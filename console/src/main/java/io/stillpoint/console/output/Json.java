@@ -8,16 +8,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategy;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.admin.SwapPlan;
+import io.stillpoint.engine.admin.SwapSummary;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -35,6 +44,10 @@ public final class Json {
           .propertyNamingStrategy(new DurationNaming())
           .addMixIn(BackendDetails.class, InlineSummary.class)
           .addMixIn(Progress.class, ProgressEstimates.class)
+          .addMixIn(JobState.class, StateName.class)
+          .addMixIn(JobSummary.class, JobStage.class)
+          .addMixIn(SwapSummary.class, EmptyPhase.class)
+          .addMixIn(BackupSummary.class, EmptyConsistency.class)
           .addMixIn(SwapPlan.class, PlanEstimate.class)
           .build();
 
@@ -76,6 +89,36 @@ public final class Json {
 
     @JsonProperty
     OptionalLong secondsLeft();
+  }
+
+  /** The enum of a job's states may be private to its bundle, so Jackson must not inspect it. */
+  @JsonSerialize(using = ToStringSerializer.class)
+  interface StateName {}
+
+  interface JobStage {
+    @JsonProperty
+    JobState.Stage stage();
+
+    @JsonProperty
+    boolean finished();
+  }
+
+  interface EmptyPhase {
+    @JsonSerialize(converter = NameOrEmpty.class)
+    Optional<SwapPhase> phase();
+  }
+
+  interface EmptyConsistency {
+    @JsonSerialize(converter = NameOrEmpty.class)
+    Optional<BackupSummary.Consistency> consistency();
+  }
+
+  /** Writes an absent constant as an empty string, for the keys that have never been null. */
+  static final class NameOrEmpty extends StdConverter<Optional<? extends Enum<?>>, String> {
+    @Override
+    public String convert(Optional<? extends Enum<?>> value) {
+      return value.map(Enum::name).orElse("");
+    }
   }
 
   interface PlanEstimate {

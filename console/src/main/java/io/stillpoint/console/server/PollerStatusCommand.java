@@ -92,7 +92,7 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
           row.index(),
           row.table(),
           row.instance(),
-          Formats.words(row.state()),
+          Formats.words(row.state().name()),
           Formats.count(row.items()),
           row.problem());
     }

@@ -4,6 +4,7 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
@@ -12,6 +13,7 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Tables;
 import java.nio.file.Path;
@@ -79,10 +81,10 @@ public final class SnapshotExport extends ShellCommand {
     Snapshots snapshots = require(snapshotService);
     ExportRequest request = new ExportRequest(account.id(), table, file, rate, anyOrder, logical);
     long total = tableService.map(this::estimateItemCount).orElse(0L);
-    ProgressReporter reporter = new ProgressReporter(System.err, HINT);
+    ProgressReporter reporter = new ProgressReporter(System.err, HINT, "Exporting", Unit.ITEMS);
     Predicate<ExportSummary> progress =
         current -> {
-          reporter.update(() -> statistics(current) + reporter.timeLeft(current.items(), total));
+          reporter.update(new Progress(current.items(), total, current.elapsed()), current.bytes());
           return true;
         };
     ExportSummary result =

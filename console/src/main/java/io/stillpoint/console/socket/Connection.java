@@ -1,5 +1,6 @@
 package io.stillpoint.console.socket;
 
+import io.stillpoint.console.command.ProgressBar;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
@@ -67,6 +68,7 @@ final class Connection implements Runnable {
             Thread.currentThread().getName() + "-command",
             () -> {
               Shell.setUser(user);
+              ProgressBar.setDisplay(frames::writeProgress);
               try {
                 frames.writeExit(runner.run(line));
               } catch (IOException e) {

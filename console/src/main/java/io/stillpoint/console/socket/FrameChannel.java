@@ -4,6 +4,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
 
 /**
  * Reads and writes the frames described in the package documentation. Supports one reader and
@@ -16,6 +18,7 @@ final class FrameChannel {
   static final byte COMMAND = 'C';
   static final byte OUTPUT = 'O';
   static final byte ERROR = 'E';
+  static final byte PROGRESS = 'P';
   static final byte EXIT = 'X';
   static final int MAX_COMMAND_BYTES = 1 << 20;
 
@@ -69,6 +72,13 @@ final class FrameChannel {
     while (frame.hasRemaining()) {
       channel.write(frame);
     }
+  }
+
+  void writeProgress(OptionalInt percent, String text) throws IOException {
+    byte[] line = text.getBytes(StandardCharsets.UTF_8);
+    ByteBuffer payload =
+        ByteBuffer.allocate(1 + line.length).put((byte) percent.orElse(-1)).put(line);
+    write(PROGRESS, payload.array(), 0, payload.capacity());
   }
 
   void writeExit(int status) throws IOException {

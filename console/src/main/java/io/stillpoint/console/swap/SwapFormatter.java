@@ -1,17 +1,19 @@
 package io.stillpoint.console.swap;
 
 import io.stillpoint.console.command.AccountOption;
+import io.stillpoint.console.command.ProgressBar;
+import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.TextTable;
-import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.SwapSummary.State;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Formats swaps and dry-run results as text. */
 final class SwapFormatter {
@@ -66,45 +68,42 @@ final class SwapFormatter {
           phase(swap),
           copied(swap),
           pause,
-          swap.state().equals("CUT_OVER") ? Formats.count(swap.changedKeys()) : "",
+          swap.state() == State.CUT_OVER ? Formats.count(swap.changedKeys()) : "",
           swap.problem());
     }
     return swaps.isEmpty() ? "No swaps." : table + nextSteps(swaps);
   }
 
-  /** Formats one progress line for {@code swap:status --wait}. */
-  static String formatProgress(SwapSummary swap) {
-    return Stream.of(state(swap), phase(swap), copied(swap), swap.problem())
-        .filter(part -> !part.isEmpty())
-        .collect(Collectors.joining("; ", swap.table() + ": ", ""));
+  /** Shows the progress of a swap. Returns false if the shell has closed. */
+  static boolean showProgress(SwapSummary swap) {
+    String activity =
+        swap.table()
+            + " "
+            + state(swap)
+            + swap.phase().map(phase -> ", " + Formats.words(phase.name())).orElse("");
+    return ProgressBar.show(
+        activity, swap.progress(), unit(swap), ProgressBar.sizeNote(swap.bytes()) + swap.problem());
+  }
+
+  private static Unit unit(SwapSummary swap) {
+    return swap.phase().equals(Optional.of(SwapPhase.COPYING)) ? Unit.ITEMS : Unit.ENTRIES;
   }
 
   private static String state(SwapSummary swap) {
     return switch (swap.state()) {
-      case "MOVING" -> "moving to " + swap.otherInstance();
-      case "CUT_OVER" -> "cut over from " + swap.otherInstance();
-      case "ABORTING" -> "aborting the move to " + swap.otherInstance();
-      case "FINISHING" -> "finishing: deleting the old copy on " + swap.otherInstance();
-      default -> Formats.words(swap.state());
+      case MOVING -> "moving to " + swap.otherInstance();
+      case CUT_OVER -> "cut over from " + swap.otherInstance();
+      case ABORTING -> "aborting the move to " + swap.otherInstance();
+      case FINISHING -> "finishing: deleting the old copy on " + swap.otherInstance();
+      case ENDED -> "ended";
     };
   }
 
   private static String phase(SwapSummary swap) {
-    Progress progress = swap.progress();
-    StringJoiner text = new StringJoiner(", ").add(Formats.words(swap.phase()));
-    if (progress.total() > 0) {
-      // The table may have grown since the total was estimated.
-      text.add(Math.min(100, 100 * progress.done() / progress.total()) + "%");
-    }
-    if (progress.perSecond() > 0) {
-      text.add(
-          Formats.count(progress.perSecond())
-              + (swap.phase().equals("COPYING") ? " items/s" : " entries/s"));
-    }
-    if (progress.secondsLeft().isPresent()) {
-      text.add(Formats.seconds(progress.secondsLeft()) + " left");
-    }
-    return text.toString();
+    String phase = swap.phase().map(current -> Formats.words(current.name())).orElse("");
+    return swap.progress().done() == 0
+        ? phase
+        : phase + ", " + ProgressBar.describe(swap.progress(), unit(swap));
   }
 
   private static String copied(SwapSummary swap) {
@@ -124,16 +123,10 @@ final class SwapFormatter {
     if (!swaps.stream().allMatch(SwapSummary::isSettled)) {
       lines.add("Run swap:status " + table + " --wait to follow the progress.");
     }
-    Set<String> blocked =
-        swaps.stream()
-            .filter(SwapSummary::needsRecovery)
-            .map(SwapSummary::id)
-            .collect(Collectors.toSet());
-    if (!blocked.isEmpty()) {
+    if (swaps.stream().anyMatch(SwapSummary::needsRecovery)) {
       lines.add("Run backend:recover --dry-run to see how a lost table can be recovered.");
     }
-    if (swaps.stream()
-        .anyMatch(swap -> swap.state().equals("CUT_OVER") && !blocked.contains(swap.id()))) {
+    if (swaps.stream().anyMatch(swap -> swap.actions().contains(JobAction.FINISH))) {
       lines.add("The old copy is kept as of cutover. Run swap:finish " + table + " to delete it,");
       lines.add("or swap:back " + table + " to catch it up and move the table back.");
     }

@@ -4,7 +4,6 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
-import io.stillpoint.console.command.ProgressReporter;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
@@ -42,9 +41,7 @@ public final class SwapStatus extends ReadOnlyCommand {
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's swap.")
   String table;
 
-  @Option(
-      names = "--wait",
-      description = "Print progress every second until the swap cuts over or ends.")
+  @Option(names = "--wait", description = "Show the progress until the swap cuts over or ends.")
   boolean follow;
 
   @Mixin AccountOption account;
@@ -56,8 +53,7 @@ public final class SwapStatus extends ReadOnlyCommand {
       throw usageError("--wait requires a TABLE.");
     }
     Swaps swaps = require(swapService);
-    Predicate<SwapSummary> keepWaiting =
-        swap -> follow && ProgressReporter.printToSession(SwapFormatter.formatProgress(swap));
+    Predicate<SwapSummary> keepWaiting = swap -> follow && SwapFormatter.showProgress(swap);
     List<SwapSummary> result =
         table == null ? swaps.list() : List.of(swaps.await(account.id(), table, keepWaiting));
     return output.render(result, SwapFormatter::formatSwaps);

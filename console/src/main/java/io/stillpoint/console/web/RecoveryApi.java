@@ -37,12 +37,14 @@ public final class RecoveryApi {
   private final Map<String, Verification> verifications = new ConcurrentHashMap<>();
   private final Semaphore verifier = new Semaphore(1);
 
-  /**
-   * The latest verification of a backup that an operator started in the console.
-   *
-   * @param state {@code VERIFYING}, {@code INTACT} or {@code FAILED}
-   */
-  record Verification(String state, Progress progress, String problem) {}
+  /** The latest verification of a backup that an operator started in the console. */
+  record Verification(State state, Progress progress, String problem) {
+    enum State {
+      VERIFYING,
+      INTACT,
+      FAILED
+    }
+  }
 
   /** Returns the verifications by backup ID. */
   Map<String, Verification> verifications() {
@@ -65,7 +67,9 @@ public final class RecoveryApi {
     }
     // A table's name may begin with a hyphen.
     arguments.add("--");
-    body.path("operands").forEach(operand -> arguments.add(word(operand)));
+    body.path("operands")
+        .forEach(
+            operand -> arguments.add(action.equals("job:cancel") ? jobId(operand) : word(operand)));
     return switch (action) {
       case "backup:create", "backup:restore", "table:verify", "job:cancel" ->
           Map.of("output", shell.executeAs(operator, action, arguments.toArray(String[]::new)));
@@ -78,6 +82,14 @@ public final class RecoveryApi {
   private static String word(JsonNode value) {
     if (!value.asText().matches("[\\w.:-]{1,255}")) {
       throw new HttpException(400, "A name consists of letters, digits, '_', '-' and '.'.");
+    }
+    return value.asText();
+  }
+
+  /** Like {@link #word}, but the ID of a job may contain slashes. */
+  private static String jobId(JsonNode value) {
+    if (!value.asText().matches("[\\w./-]{1,400}")) {
+      throw new HttpException(400, "That is not the ID of a job.");
     }
     return value.asText();
   }
@@ -98,13 +110,14 @@ public final class RecoveryApi {
           operator, "backup:verify", id, Result.FAILED, Objects.toString(e.getMessage(), ""));
       throw e;
     }
-    verifications.put(id, new Verification("VERIFYING", Progress.NONE, ""));
+    verifications.put(id, new Verification(Verification.State.VERIFYING, Progress.NONE, ""));
     Threads.start("stillpoint-verify", () -> verify(operator, backups, id));
     return Map.of();
   }
 
   private void verify(Actor operator, Backups backups, String id) {
-    Verification result = new Verification("FAILED", Progress.NONE, "See log/stillpoint.log.");
+    Verification result =
+        new Verification(Verification.State.FAILED, Progress.NONE, "See log/stillpoint.log.");
     try {
       AuditLog.run(
           operator,
@@ -113,10 +126,12 @@ public final class RecoveryApi {
           () ->
               backups.verify(
                   id,
-                  progress -> verifications.put(id, new Verification("VERIFYING", progress, ""))));
-      result = new Verification("INTACT", Progress.NONE, "");
+                  progress ->
+                      verifications.put(
+                          id, new Verification(Verification.State.VERIFYING, progress, ""))));
+      result = new Verification(Verification.State.INTACT, Progress.NONE, "");
     } catch (AdminException e) {
-      result = new Verification("FAILED", Progress.NONE, e.getMessage());
+      result = new Verification(Verification.State.FAILED, Progress.NONE, e.getMessage());
     } catch (RuntimeException e) {
       LOG.error("Cannot verify backup {}", id, e);
     } finally {

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Progress;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +19,11 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-3")
 class ProgressReporterTest {
   private final ProgressReporter reporter =
-      new ProgressReporter(new PrintStream(OutputStream.nullOutputStream()), "hint");
+      new ProgressReporter(
+          new PrintStream(OutputStream.nullOutputStream()),
+          "hint",
+          "Working",
+          ProgressBar.Unit.ITEMS);
 
   @Test
   void completesTaskWhenCallerIsInterrupted() throws Exception {
@@ -52,7 +58,10 @@ class ProgressReporterTest {
     CountDownLatch done = new CountDownLatch(1);
     ProgressReporter blockedReporter =
         new ProgressReporter(
-            new PrintStream(new BlockingOutputStream(paused, resumed), true), "hint");
+            new PrintStream(new BlockingOutputStream(paused, resumed), true),
+            "hint",
+            "Working",
+            ProgressBar.Unit.ITEMS);
     FutureTask<String> command =
         new FutureTask<>(
             () ->
@@ -60,10 +69,10 @@ class ProgressReporterTest {
                     "work",
                     () -> {
                       while (paused.getCount() > 0) {
-                        blockedReporter.update(() -> "so far");
+                        blockedReporter.update(Progress.NONE);
                         Thread.onSpinWait();
                       }
-                      blockedReporter.update(() -> "and further");
+                      blockedReporter.update(Progress.NONE);
                       done.countDown();
                       return "result";
                     }));
@@ -113,9 +122,14 @@ class ProgressReporterTest {
 
   @Test
   void estimatesRemainingTimeOnlyWhenTotalIsKnown() {
-    assertEquals("", reporter.timeLeft(0, 10));
-    assertEquals("", reporter.timeLeft(5, 0));
-    assertEquals("", reporter.timeLeft(10, 10));
-    assertTrue(reporter.timeLeft(5, 10).matches(", about \\d+ s left"), reporter.timeLeft(5, 10));
+    assertEquals("0% of 10 items", describe(0, 10));
+    assertEquals("5 items, 1 item/s", describe(5, 0));
+    assertEquals("15 items, 3 items/s", describe(15, 10));
+    assertEquals("50% of 10 items, 1 item/s, about 5 s left", describe(5, 10));
+  }
+
+  private static String describe(long done, long total) {
+    return ProgressBar.describe(
+        new Progress(done, total, Duration.ofSeconds(5)), ProgressBar.Unit.ITEMS);
   }
 }

@@ -8,10 +8,10 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.JobStatus.State;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
-import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
@@ -123,7 +123,7 @@ abstract class BackupJobHandler implements JobHandler {
   }
 
   @Override
-  public final String problem() {
+  public final Problem problem() {
     return status().problem();
   }
 
@@ -155,7 +155,7 @@ abstract class BackupJobHandler implements JobHandler {
     close();
     return rollBack()
         ? end(
-            status().problem().equals(JobStatus.CANCELED) ? State.CANCELED : State.FAILED,
+            status().problem().code() == Problem.Code.CANCELED ? State.CANCELED : State.FAILED,
             status().problem())
         : complete();
   }
@@ -164,28 +164,36 @@ abstract class BackupJobHandler implements JobHandler {
     if (helpers.isShutdown()) {
       throw new TransientException("The server is stopping.", failure);
     }
-    String reason = Throwables.message(failure);
+    String cause = Throwables.message(failure);
     if (!(failure instanceof BackupException
         || failure instanceof StorageException
         || failure instanceof ServiceException)) {
       LOG.error("Job {} failed unexpectedly", job.id(), failure);
-      reason = failure.toString();
+      cause = failure.toString();
     }
-    reason =
-        ClientMessages.withCause(
+    Problem reason =
+        Problem.ofFailure(
             failure instanceof BackupException backup ? BackupService.toError(backup) : failure,
-            reason);
+            cause);
     if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
       if (!stopping) {
         save(status().withState(State.RUNNING, reason));
       }
-      throw new TransientException(reason, failure);
+      throw new TransientException(reason.operatorText(), failure);
     }
     if (stopping) {
-      return end(State.FAILED, status().problem() + " Partial work may remain: " + reason);
+      return end(State.FAILED, withFailedCleanup(status().problem(), reason));
     }
     save(status().withState(State.STOPPING, reason));
     return CONTINUE;
+  }
+
+  private static Problem withFailedCleanup(Problem first, Problem cleanup) {
+    String remark = " Partial work may remain: ";
+    return new Problem(
+        Problem.Code.FAILURE,
+        first.clientText() + remark + cleanup.clientText(),
+        first.operatorText() + remark + cleanup.operatorText());
   }
 
   /** An expired snapshot is not retried, because the next one would expire too. */
@@ -206,17 +214,19 @@ abstract class BackupJobHandler implements JobHandler {
     close();
     SourceCursor.Checkpoint last = status().checkpoint();
     return last.errors() == 0
-        ? end(State.COMPLETED, warning())
+        ? end(State.COMPLETED, Problem.of(Problem.Code.WARNING, warning()))
         : end(
             State.FAILED,
-            JobStatus.SKIPPED_ITEMS
-                + " Errors: "
-                + last.errors()
-                + ". The first: "
-                + last.firstError());
+            Problem.of(
+                Problem.Code.INVALID_ITEMS,
+                JobStatus.SKIPPED_ITEMS
+                    + " Errors: "
+                    + last.errors()
+                    + ". The first: "
+                    + last.firstError()));
   }
 
-  private Step end(State state, String problem) {
+  private Step end(State state, Problem problem) {
     save(status().withState(state, problem));
     LOG.atLevel(state == State.FAILED ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.INFO)
         .log(
@@ -225,24 +235,28 @@ abstract class BackupJobHandler implements JobHandler {
             job.id(),
             job.table().name(),
             state,
-            problem);
+            problem.operatorText());
     return CONTINUE;
   }
 
   /** Pauses the job and shows the reason in {@code job:list}. */
   final Step waitFor(String reason) {
+    showWaiting(Problem.of(Problem.Code.WAITING, reason));
+    return new Step.Blocked(position(), WAIT_INTERVAL);
+  }
+
+  private void showWaiting(Problem reason) {
     if (!status().problem().equals(reason)) {
       save(
           status()
               .withActivity(JobStatus.Activity.begin(JobStatus.Phase.WAITING, 0, context.now()))
               .withState(State.RUNNING, reason));
     }
-    return new Step.Blocked(position(), WAIT_INTERVAL);
   }
 
   /** Like {@link #waitFor}, but the job waits for other jobs, so it has not stalled. */
   final Step waitForTurn(String reason) {
-    Step unused = waitFor(reason);
+    showWaiting(Problem.of(Problem.Code.WAITING_FOR_TURN, reason));
     return new Step.Queued(WAIT_INTERVAL);
   }
 

@@ -16,6 +16,7 @@ import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -27,7 +28,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobHandler;
-import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;
@@ -37,7 +38,6 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -96,7 +96,7 @@ public final class BackupService implements AutoCloseable {
   private final ExecutorService helpers =
       Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-helper"));
 
-  private final JobRunner<JobHandler> runner;
+  private final JobRunner runner;
   private final BackupMaintenance maintenance;
   private final Consumer<String> listener;
   private volatile boolean closed;
@@ -110,7 +110,8 @@ public final class BackupService implements AutoCloseable {
       @Reference SnapshotSource snapshots,
       @Reference BackupStores stores,
       @Reference RecordSigner signer,
-      @Reference SettingsSource settings) {
+      @Reference SettingsSource settings,
+      @Reference JobMonitor monitor) {
     this(
         new BackupContext(
             backends,
@@ -123,10 +124,12 @@ public final class BackupService implements AutoCloseable {
             BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
             StepListener.none()),
         settings,
+        monitor,
         LEASE);
   }
 
-  private BackupService(BackupContext context, SettingsSource settings, Duration lease) {
+  private BackupService(
+      BackupContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
     this.context = context;
     this.settings = settings;
     storeCalls = new StoreCalls(context.backends().clock());
@@ -139,9 +142,9 @@ public final class BackupService implements AutoCloseable {
     sources = new ItemSources(context, continuous);
     context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
     runner =
-        new JobRunner<>(
-            context.registry(),
-            new Handlers(),
+        new JobRunner(
+            monitor,
+            new BackupJobKind(context.jobs(), this::resume),
             new Scheduler(context.backends().clock(), "backup", THREADS),
             lease);
     listener = instance -> runner.wake();
@@ -151,35 +154,28 @@ public final class BackupService implements AutoCloseable {
   }
 
   /** Creates the service without OSGi, with the given job lease. */
-  public static BackupService of(BackupContext context, SettingsSource settings, Duration lease) {
-    return new BackupService(context, settings, lease);
+  public static BackupService of(
+      BackupContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
+    return new BackupService(context, settings, monitor, lease);
   }
 
-  private final class Handlers implements JobKind<JobHandler> {
-    @Override
-    public String queue() {
-      return JobRecords.QUEUE;
-    }
-
-    @Override
-    public JobHandler resume(Job queued) {
-      BackupJob job = JobRecords.requestOf(queued);
-      return switch (job.kind()) {
-        case BACKUP, EXPORT ->
-            new WriteHandler(
-                context,
-                helpers,
-                job,
-                sources,
-                writeSlots,
-                queued.generation(),
-                () -> onStarted(job));
-        case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
-        case DELETE -> new DeleteHandler(context, helpers, job);
-        case VERIFY ->
-            new VerifyHandler(context, helpers, job, continuous, verifySlots, queued.progress());
-      };
-    }
+  private JobHandler resume(Job queued) {
+    BackupJob job = JobRecords.requestOf(queued);
+    return switch (job.kind()) {
+      case BACKUP, EXPORT ->
+          new WriteHandler(
+              context,
+              helpers,
+              job,
+              sources,
+              writeSlots,
+              queued.generation(),
+              () -> onStarted(job));
+      case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
+      case DELETE -> new DeleteHandler(context, helpers, job);
+      case VERIFY ->
+          new VerifyHandler(context, helpers, job, continuous, verifySlots, queued.progress());
+    };
   }
 
   private void onStarted(BackupJob job) {
@@ -324,7 +320,7 @@ public final class BackupService implements AutoCloseable {
     } catch (ServiceException | TransientException e) {
       if (!(e instanceof ServiceException service
           && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
-        jobs().stop(job.id(), ClientMessages.withCause(e, Throwables.message(e)));
+        jobs().stop(job.id(), Problem.ofFailure(e, Throwables.message(e)));
       }
       throw e;
     } finally {

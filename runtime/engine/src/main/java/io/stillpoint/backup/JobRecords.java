@@ -6,6 +6,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SensitiveRecord;
@@ -51,7 +52,7 @@ public final class JobRecords {
     return BackupJob.decode(queued.payload(), 0);
   }
 
-  private static String queueId(String id) {
+  static String queueId(String id) {
     return QUEUE + "/" + id;
   }
 
@@ -71,7 +72,8 @@ public final class JobRecords {
     return metadata.get(COLLECTION, id).map(JobRecords::decode);
   }
 
-  private Optional<BackupJob> current(Job queued) {
+  /** Returns the record of a queue's entry, or empty if the job is done and its record purged. */
+  Optional<BackupJob> current(Job queued) {
     BackupJob initial = requestOf(queued);
     return findStored(initial.id())
         .or(() -> queued.state() == Job.State.DONE ? Optional.empty() : Optional.of(initial));
@@ -94,6 +96,13 @@ public final class JobRecords {
   /** Returns what needs a signature in the unfinished jobs. */
   List<SensitiveRecord> sensitiveParts() {
     return active(job -> true).stream().flatMap(job -> job.sensitivePart().stream()).toList();
+  }
+
+  /** Returns the jobs that finished after a time, oldest first. */
+  List<BackupJob> finishedAfter(Instant time) {
+    return metadata.list(COLLECTION, "", JobRecords::decode).stream()
+        .filter(job -> job.status().isFinished() && job.status().updated().isAfter(time))
+        .toList();
   }
 
   /** Returns the unfinished and the retained jobs, oldest first. */
@@ -150,7 +159,7 @@ public final class JobRecords {
     return stop(id, JobStatus.CANCELED);
   }
 
-  boolean stop(String id, String reason) {
+  boolean stop(String id, Problem reason) {
     Deadline deadline = TableData.defaultDeadline();
     while (true) {
       try {

@@ -1,6 +1,10 @@
 package io.stillpoint.backup;
 
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
@@ -8,8 +12,7 @@ import java.time.Instant;
 /**
  * The part of a {@link BackupJob} that changes.
  *
- * @param problem why the job waits, retries or has failed, or a completed job's warning; otherwise
- *     empty
+ * @param problem why the job waits, retries or has failed, or a completed job's warning
  * @param attempts the number of starts since the last progress or change of state
  * @param verifiedParts the number of the source's parts that have been verified
  * @param fingerprint the fingerprint of the source to which the checkpoint refers; empty before the
@@ -17,7 +20,7 @@ import java.time.Instant;
  */
 public record JobStatus(
     State state,
-    String problem,
+    Problem problem,
     int attempts,
     Activity activity,
     int verifiedParts,
@@ -25,30 +28,45 @@ public record JobStatus(
     String fingerprint,
     Instant updated) {
   /** The problem of a job that an operator has canceled. */
-  static final String CANCELED = "Canceled by job:cancel.";
+  static final Problem CANCELED = Problem.of(Problem.Code.CANCELED, "Canceled by job:cancel.");
 
   /** Begins the problem of an import that has created its table without the invalid items. */
-  public static final String SKIPPED_ITEMS =
+  static final String SKIPPED_ITEMS =
       "Some of the items failed validation checks and were not imported.";
 
   /** The constant names are stored. */
-  public enum State {
+  public enum State implements JobState {
     RUNNING,
     /** The job has failed or was canceled, and is removing its partial work. */
     STOPPING,
     COMPLETED,
     FAILED,
-    CANCELED
+    CANCELED;
+
+    @Override
+    public Stage stage() {
+      return switch (this) {
+        case RUNNING, STOPPING -> Stage.RUNNING;
+        case COMPLETED -> Stage.COMPLETED;
+        case FAILED -> Stage.FAILED;
+        case CANCELED -> Stage.CANCELED;
+      };
+    }
   }
 
   /** What a running job is doing. The constant names are stored. */
-  public enum Phase {
+  public enum Phase implements JobState {
     QUEUED,
     WAITING,
     VERIFYING,
     COPYING,
     /** A restore or import has loaded everything, and its table may already be ACTIVE. */
-    ACTIVATING
+    ACTIVATING;
+
+    @Override
+    public Stage stage() {
+      return this == QUEUED ? Stage.QUEUED : Stage.RUNNING;
+    }
   }
 
   /**
@@ -73,19 +91,26 @@ public record JobStatus(
 
   static JobStatus queued(Instant now) {
     return new JobStatus(
-        State.RUNNING, "", 0, Activity.begin(Phase.QUEUED, 0, now), 0, Checkpoint.START, "", now);
+        State.RUNNING,
+        Problem.NONE,
+        0,
+        Activity.begin(Phase.QUEUED, 0, now),
+        0,
+        Checkpoint.START,
+        "",
+        now);
   }
 
   /** Returns whether the job has left the queue, or has said why it cannot. */
   boolean hasStarted() {
-    return activity.phase() != Phase.QUEUED || !problem.isEmpty();
+    return activity.phase() != Phase.QUEUED || problem.exists();
   }
 
   public boolean isFinished() {
-    return state != State.RUNNING && state != State.STOPPING;
+    return state.stage().isFinished();
   }
 
-  JobStatus withState(State next, String reason) {
+  JobStatus withState(State next, Problem reason) {
     return new JobStatus(
         next,
         reason,
@@ -109,7 +134,7 @@ public record JobStatus(
 
   JobStatus withActivity(Activity next) {
     return new JobStatus(
-        state, "", attempts, next, verifiedParts, checkpoint, fingerprint, updated);
+        state, Problem.NONE, attempts, next, verifiedParts, checkpoint, fingerprint, updated);
   }
 
   JobStatus withVerifiedParts(int parts) {
@@ -130,7 +155,9 @@ public record JobStatus(
 
   JsonWriter write(JsonWriter out) {
     return out.member("state", state.name())
-        .member("problem", problem)
+        .member("problem", problem.operatorText())
+        .member("problemCode", problem.code().name())
+        .member("clientProblem", problem.clientText())
         .member("attempts", attempts)
         .member("phase", activity.phase().name())
         .member("started", activity.started().toString())
@@ -151,7 +178,12 @@ public record JobStatus(
   static JobStatus read(JsonFields in) {
     return new JobStatus(
         State.valueOf(in.text("state")),
-        in.text("problem"),
+        in.object().get("problemCode") == null
+            ? problemOfEarlierVersion(in.text("problem"))
+            : new Problem(
+                Problem.Code.valueOf(in.text("problemCode")),
+                in.text("clientProblem"),
+                in.text("problem")),
         (int) in.number("attempts"),
         new Activity(
             Phase.valueOf(in.text("phase")),
@@ -169,6 +201,19 @@ public record JobStatus(
             numberOrZero(in, "errors") == 0 ? "" : in.text("firstError")),
         in.text("fingerprint"),
         in.time("updated"));
+  }
+
+  /** Recovers the parts of a problem that an earlier version has stored as one text. */
+  private static Problem problemOfEarlierVersion(String text) {
+    if (text.equals(CANCELED.operatorText())) {
+      return CANCELED;
+    }
+    Problem.Code code =
+        text.startsWith(SKIPPED_ITEMS) ? Problem.Code.INVALID_ITEMS : Problem.Code.FAILURE;
+    int cause = text.indexOf(" Cause: ");
+    return cause < 0
+        ? Problem.of(code, text)
+        : new Problem(code, text.substring(0, cause) + " " + ClientMessages.SEE_LOG, text);
   }
 
   /** Reads a member that the records of earlier versions lack. */

@@ -309,7 +309,7 @@ final class Checkpoint {
   /** Begins to finish, in place of any earlier request. A final comparison goes on. */
   void requestFinish(FinishRequest request, boolean trustsStream) {
     if (!canFinish()) {
-      throw new IllegalStateException("Cannot finish while " + state.label());
+      throw new IllegalStateException("Cannot finish while " + state.shown());
     }
     if (state instanceof FinalComparison running && !trustsStream) {
       state = new FinalComparison(request, running.comparison(), running.repairedBefore());

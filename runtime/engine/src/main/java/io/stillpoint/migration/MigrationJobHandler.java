@@ -2,6 +2,7 @@ package io.stillpoint.migration;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
@@ -111,7 +112,7 @@ final class MigrationJobHandler implements JobHandler {
     try {
       Duration delay = current.step();
       failures = 0;
-      boolean copying = checkpoint.state() instanceof Copying && problem().isEmpty();
+      boolean copying = checkpoint.state() instanceof Copying && !problem().exists();
       return copying && delay.isZero()
           ? new Step.More(position(checkpoint))
           : new Step.Queued(delay);
@@ -141,8 +142,8 @@ final class MigrationJobHandler implements JobHandler {
   }
 
   @Override
-  public String problem() {
-    return worker == null ? "" : worker.checkpoint.messages().problem();
+  public Problem problem() {
+    return worker == null ? Problem.NONE : worker.problem();
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -15,13 +17,17 @@ import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.migration.client.DynamoDbTransport;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -33,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one job in the {@code migration} queue for each table that is being migrated. */
-final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
+final class MigrationJobs implements JobKind, AutoCloseable {
   static final String QUEUE = "migration";
 
   /** Outlasts a step in which a call to the source times out. */
@@ -46,10 +52,11 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
   private static final int MAX_JOBS = 10_000;
 
   final MigrationContext context;
+  final MigrationReporter reporter;
   private final Scheduler steps;
   private final Scheduler polls;
   private final Scheduler pages;
-  private final JobRunner<JobHandler> runner;
+  private final JobRunner runner;
   private final Consumer<String> instanceListener;
 
   /** The table that a job works on. */
@@ -81,6 +88,7 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
       TableOperations operations,
       DynamoDbTransport transport,
       RecordSigner signer,
+      JobMonitor monitor,
       Duration lease) {
     long affordablePages = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PAGE;
     steps = Scheduler.elastic(backends.clock(), "migration", STEP_THREADS);
@@ -93,7 +101,8 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
     context =
         new MigrationContext(
             backends, tables, control, operations, transport, signer, polls, pages);
-    runner = new JobRunner<>(tables.registry(), this, steps, lease);
+    reporter = new MigrationReporter(context);
+    runner = new JobRunner(monitor, this, steps, lease);
     signer.register(QUEUE, this::sources);
     instanceListener = instance -> runner.wake();
     backends.services().addListener(instanceListener);
@@ -153,6 +162,26 @@ final class MigrationJobs implements JobKind<JobHandler>, AutoCloseable {
   @Override
   public JobHandler resume(Job job) {
     return new MigrationJobHandler(context, Target.of(job));
+  }
+
+  @Override
+  public JobDescription describe(JobReport report) {
+    Target target = Target.of(report.job());
+    Migrations.Summary migration = reporter.summarize(target, Optional.empty()).orElse(null);
+    if (migration == null) {
+      return new JobDescription("migration", "Migration", Stage.CANCELED)
+          .table(target.account(), target.name());
+    }
+    return new JobDescription("migration", "Migration", migration.state())
+        .table(target.account(), target.name())
+        .progress(migration.progress(), 0)
+        .problem(Problem.forOperator(migration.problemCode(), migration.problem()))
+        .actions(migration.actions());
+  }
+
+  @Override
+  public String cancelAdvice(Job job) {
+    return "To end a migration, use migration:finish or migration:abort.";
   }
 
   @Override

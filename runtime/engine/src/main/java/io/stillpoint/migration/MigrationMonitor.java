@@ -3,8 +3,9 @@ package io.stillpoint.migration;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.migration.admin.Migrations.State;
 import io.stillpoint.migration.admin.Migrations.Summary;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
   }
 
   private Stream<Summary> open() {
-    return migrations.list().stream().filter(migration -> !migration.state().equals("FINISHED"));
+    return migrations.list().stream().filter(migration -> migration.state() != State.FINISHED);
   }
 
   @Override
@@ -43,12 +44,12 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
   private static Stream<Metric> metrics(Summary of) {
     double lag = of.lag().toMillis() / 1e3;
     double scanned = (double) of.progress().done();
-    int stopped = of.state().equals("STOPPED") ? 1 : 0;
+    int stopped = of.state() == State.STOPPED ? 1 : 0;
     return Stream.of(
             metric(of, "lag_seconds", "Age of the oldest change that the copy may lack", lag),
             metric(of, "items_scanned", "Items of the latest copy or comparison", scanned),
             metric(of, "stopped", "Whether a gap has stopped the migration", stopped))
-        .filter(metric -> !of.state().equals("UNAVAILABLE"));
+        .filter(metric -> of.state() != State.UNAVAILABLE);
   }
 
   private static Metric metric(Summary of, String name, String description, double value) {
@@ -81,22 +82,21 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
   }
 
   private static boolean isBehind(Summary migration) {
-    return !migration.state().equals("FOLLOWING")
+    return migration.state() != State.FOLLOWING
         || !migration.problem().isEmpty()
         || migration.lag().compareTo(USUAL_LAG) > 0;
   }
 
   /** A copy that has yet to catch up is behind by nature. Any can ride out a brief failure. */
   private static boolean needsAttention(Summary migration) {
-    boolean failing =
-        !migration.problem().isEmpty()
-            && !migration.problem().equals(Slots.waitReason(migration.instance()));
+    boolean failing = migration.problemCode() == Problem.Code.FAILURE;
     boolean late = migration.lag().compareTo(MAX_LAG) > 0;
     return switch (migration.state()) {
-      case "STOPPED", "UNAVAILABLE", "UNSIGNED" -> true;
-      case "FOLLOWING", "FINISHING" -> late;
-      case "COMPARING" -> late && (failing || migration.compared().isPresent());
-      default -> late && failing;
+      case STOPPED, UNAVAILABLE, UNSIGNED -> true;
+      case FOLLOWING, FINISHING -> late;
+      case COMPARING -> late && (failing || migration.compared().isPresent());
+      case COPYING, CATCHING_UP -> late && failing;
+      case FINISHED -> false;
     };
   }
 }

@@ -1,7 +1,6 @@
 package io.stillpoint.migration;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
@@ -9,7 +8,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -20,6 +18,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
@@ -33,10 +32,8 @@ import io.stillpoint.migration.MigrationState.Stopped;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.migration.client.DynamoDbTransport;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +53,6 @@ import org.osgi.service.component.annotations.Reference;
 public final class MigrationService implements Migrations, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final long MIN_SAMPLE_ITEMS = 1_000;
 
   private final MigrationJobs jobs;
   private final MigrationContext context;
@@ -74,7 +70,14 @@ public final class MigrationService implements Migrations, AutoCloseable {
       @Reference JobMonitor monitor) {
     this(
         new MigrationJobs(
-            backends, tables, control, operations, onFirstUse(bundle), signer, MigrationJobs.LEASE),
+            backends,
+            tables,
+            control,
+            operations,
+            onFirstUse(bundle),
+            signer,
+            monitor,
+            MigrationJobs.LEASE),
         monitor);
   }
 
@@ -83,7 +86,6 @@ public final class MigrationService implements Migrations, AutoCloseable {
     this.monitor = monitor;
     context = jobs.context;
     lifecycle = context.control().lifecycle();
-    monitor.watch(MigrationJobs.QUEUE);
   }
 
   private static DynamoDbTransport onFirstUse(BundleContext bundle) {
@@ -146,105 +148,26 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public List<Summary> list() {
-    List<Target> targets = run(jobs::targets);
-    List<JobMonitor.Report> reports =
-        targets.isEmpty() ? List.of() : run(() -> monitor.check(MigrationJobs.QUEUE));
-    return targets.stream().flatMap(target -> summarize(target, reports).stream()).toList();
+    return run(() -> monitor.unfinished(MigrationJobs.QUEUE)).stream()
+        .flatMap(
+            report ->
+                jobs.reporter.summarize(Target.of(report.job()), Optional.of(report)).stream())
+        .toList();
   }
 
   @Override
   public Summary find(String account, String table) {
     return retry(
-        () ->
-            summarize(locate(account, table), monitor.check(MigrationJobs.QUEUE))
-                .orElseThrow(() -> new AdminException("Table '" + table + "' has no migration.")));
-  }
-
-  private Optional<Summary> summarize(Target target, List<JobMonitor.Report> reports) {
-    try {
-      return target.locate(context).flatMap(table -> summarize(table, reports));
-    } catch (StorageException | ServiceException e) {
-      return Optional.of(
-          new Summary(
-              target.account(),
-              target.name(),
-              "",
-              "",
-              "UNAVAILABLE",
-              Progress.NONE,
-              Duration.ZERO,
-              Optional.empty(),
-              0,
-              Duration.ZERO,
-              Throwables.message(e),
-              false,
-              List.of()));
-    }
-  }
-
-  private Optional<Summary> summarize(LocatedTable copy, List<JobMonitor.Report> reports) {
-    TableDefinition table = copy.definition();
-    Entry stored = copy.serves() ? Checkpoint.read(new TableData(context.backends(), copy)) : null;
-    if (stored == null && !table.isMigrating()) {
-      return Optional.empty();
-    }
-    Checkpoint checkpoint = Checkpoint.of(table, stored);
-    Checkpoint.Messages messages = checkpoint.messages();
-    Optional<JobMonitor.Report> report =
-        reports.stream().filter(each -> Target.of(each.job()).id().equals(table.id())).findAny();
-    String problem =
-        report.map(each -> each.describe(messages.problem())).orElse(messages.problem());
-    String state = table.isMigrating() ? checkpoint.state().label() : "FINISHED";
-    Optional<String> unsigned =
-        table.isMigrating()
-            ? context.signer().findProblem(SourceRecord.of(table))
-            : Optional.empty();
-    Duration lag = since(requireNonNullElse(checkpoint.backlog().synced(), table.created()));
-    return Optional.of(
-        new Summary(
-            table.account(),
-            table.name(),
-            copy.instance(),
-            messages.source(),
-            unsigned.isPresent() ? "UNSIGNED" : state,
-            progress(checkpoint, table.isMigrating()),
-            table.isMigrating() ? lag : Duration.ZERO,
-            Optional.ofNullable(checkpoint.compared()),
-            checkpoint.differences(),
-            comparisonTime(table, checkpoint),
-            table.isMigrating() ? unsigned.orElse(problem) : "",
-            table.isMigrating() && report.filter(JobMonitor.Report::isStalled).isPresent(),
-            messages.notes()));
-  }
-
-  private Progress progress(Checkpoint checkpoint, boolean migrating) {
-    ScanProgress scan = checkpoint.scan();
-    Checkpoint.Listing source = checkpoint.listing();
-    if (!migrating || scan == null || source == null) {
-      return new Progress(checkpoint.scanned(), 0, Duration.ZERO);
-    }
-    long total = source.items() < scan.items() ? 0 : source.items();
-    return new Progress(scan.items(), total, since(scan.started()));
-  }
-
-  /** Scales the last pass to the source's current size, and allows for the rate limit. */
-  private static Duration comparisonTime(TableDefinition table, Checkpoint checkpoint) {
-    Checkpoint.Pass last = checkpoint.lastPass();
-    Checkpoint.Listing source = checkpoint.listing();
-    TableMigration migration = table.setting(TableMigration.SETTING).orElse(null);
-    if (last.duration() == null || source == null || migration == null) {
-      return Duration.ZERO;
-    }
-    double items = (double) Math.max(last.items(), source.items());
-    // The time of a small pass is mostly overhead, which does not grow with the table.
-    double growth = Math.max(1, items / Math.max(MIN_SAMPLE_ITEMS, last.items()));
-    double seconds = growth * last.duration().toMillis() / 1e3;
-    double limited = migration.rate() == 0 ? 0 : items / migration.rate();
-    return Duration.ofSeconds(Math.max(1, (long) Math.ceil(Math.max(seconds, limited))));
-  }
-
-  private Duration since(Instant time) {
-    return Duration.ofMillis(Math.max(0, Duration.between(time, context.now()).toMillis()));
+        () -> {
+          LocatedTable copy = locate(account, table);
+          Optional<JobReport> report =
+              monitor.unfinished(MigrationJobs.QUEUE).stream()
+                  .filter(each -> Target.of(each.job()).id().equals(copy.stored().id()))
+                  .findAny();
+          return jobs.reporter
+              .summarize(copy, report)
+              .orElseThrow(() -> new AdminException("Table '" + table + "' has no migration."));
+        });
   }
 
   @Override
@@ -265,7 +188,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public void finish(String account, String table, long quietSeconds, boolean trustStream) {
-    if (find(account, table).state().equals("FINISHED")) {
+    if (find(account, table).state() == State.FINISHED) {
       return;
     }
     change(

@@ -1,14 +1,15 @@
 package io.stillpoint.migration;
 
 import io.stillpoint.backup.files.SourceCursor;
+import io.stillpoint.migration.admin.Migrations;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** What an unfinished migration is doing. {@link Checkpoint} has the transitions. */
 sealed interface MigrationState {
-  /** Returns the name that operators see. */
-  String label();
+  /** Returns the state that operators see. */
+  Migrations.State shown();
 
   /**
    * The first copy scans the source or loads an export. The stream's keys are only stored.
@@ -18,24 +19,24 @@ sealed interface MigrationState {
   record Copying(ScanProgress scan, SourceCursor.Checkpoint export, boolean comparesNext)
       implements MigrationState {
     @Override
-    public String label() {
-      return "COPYING";
+    public Migrations.State shown() {
+      return Migrations.State.COPYING;
     }
   }
 
   /** The keys that changed during the first copy are read again. */
   record CatchingUp() implements MigrationState {
     @Override
-    public String label() {
-      return "CATCHING_UP";
+    public Migrations.State shown() {
+      return Migrations.State.CATCHING_UP;
     }
   }
 
   /** The copy is complete, and receives each change. */
   record Following() implements MigrationState {
     @Override
-    public String label() {
-      return "FOLLOWING";
+    public Migrations.State shown() {
+      return Migrations.State.FOLLOWING;
     }
   }
 
@@ -46,8 +47,8 @@ sealed interface MigrationState {
    */
   record Comparing(ComparisonProgress comparison, boolean caughtUp) implements MigrationState {
     @Override
-    public String label() {
-      return "COMPARING";
+    public Migrations.State shown() {
+      return Migrations.State.COMPARING;
     }
   }
 
@@ -56,8 +57,8 @@ sealed interface MigrationState {
     FinishRequest request();
 
     @Override
-    default String label() {
-      return "FINISHING";
+    default Migrations.State shown() {
+      return Migrations.State.FINISHING;
     }
   }
 
@@ -87,8 +88,8 @@ sealed interface MigrationState {
    */
   record Stopped(@Nullable Copying unfinished) implements MigrationState {
     @Override
-    public String label() {
-      return "STOPPED";
+    public Migrations.State shown() {
+      return Migrations.State.STOPPED;
     }
   }
 

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BatchLoader;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
@@ -49,6 +50,7 @@ final class MigrationWorker implements AutoCloseable {
   private final TableDefinition table;
   private final SourceTable source;
   private final Slots.Slot slot;
+  private boolean awaitsSlot;
   private final StreamFollower stream;
   private final ItemTransfer transfer;
   private final ChangedKeys changes;
@@ -82,6 +84,7 @@ final class MigrationWorker implements AutoCloseable {
    *     caller must discard it and fence this worker's loads
    */
   Duration step() {
+    awaitsSlot = false;
     try {
       return advance();
     } catch (SourceException e) {
@@ -168,11 +171,15 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   private boolean acquireSlot() {
-    boolean acquired = slot.tryAcquire(copy.copy().instance());
-    if (!acquired) {
-      checkpoint.reportProblem(Slots.waitReason(copy.copy().instance()));
-    }
-    return acquired;
+    awaitsSlot = !slot.tryAcquire(copy.copy().instance());
+    return !awaitsSlot;
+  }
+
+  /** Returns what held up the last step. */
+  Problem problem() {
+    return awaitsSlot
+        ? Problem.of(Problem.Code.WAITING_FOR_TURN, Slots.waitReason(copy.copy().instance()))
+        : Problem.forOperator(Problem.Code.FAILURE, checkpoint.messages().problem());
   }
 
   private void copy(Copying copying, Deadline until) {

@@ -15,7 +15,6 @@ import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupFeature;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.EngineService;
-import io.stillpoint.engine.JobAdmin;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
@@ -26,7 +25,7 @@ import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
-import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.snapshot.SnapshotAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
@@ -74,7 +73,6 @@ final class BackupServer implements AutoCloseable {
 
   final DisasterRecoveryAdmin recovery;
 
-  private final JobMonitor monitor;
   final Client client;
   volatile Consumer<BackupStep> onStep = step -> {};
   private final Path folder;
@@ -114,14 +112,14 @@ final class BackupServer implements AutoCloseable {
                   steps.add(step);
                   onStep.accept(step);
                 }));
-    service = BackupService.of(context, settings, lease);
+    service = BackupService.of(context, settings, engine.jobs, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
     saver = new StateSaver(engine.backends, engine.registry, service, keys);
     recovery =
         new DisasterRecoveryAdmin(service, operations, engine.operations, engine.registry, keys);
-    monitor = new JobMonitor(engine.registry);
-    jobs = new JobAdmin(engine.registry, monitor);
+
+    jobs = new JobAdmin(engine.jobs);
     requests =
         new EngineService(
             Authenticator.NONE,
@@ -169,7 +167,7 @@ final class BackupServer implements AutoCloseable {
         "job " + id + " has finished",
         () -> service.jobs().find(id).orElseThrow().status().isFinished());
     JobSummary job = jobs.await(id, running -> false);
-    assertEquals(state, job.state(), () -> "[BKP-3/state] " + job);
+    assertEquals(state, job.state().name(), () -> "[BKP-3/state] " + job);
     return job;
   }
 
@@ -218,7 +216,7 @@ final class BackupServer implements AutoCloseable {
     requests.close();
     saver.close();
     service.close();
-    monitor.close();
+
     snapshots.close();
     engine.close();
   }

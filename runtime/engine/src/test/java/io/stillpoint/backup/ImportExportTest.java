@@ -20,10 +20,8 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
-import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
-import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.model.ImportFormat;
@@ -310,14 +308,8 @@ class ImportExportTest extends BackupFixture {
 
     server.service.start(planted);
 
-    try (JobMonitor monitor = new JobMonitor(server.engine.registry)) {
-      Waits.await(
-          "the job has been tried",
-          () ->
-              !monitor.check(JobRecords.QUEUE).isEmpty()
-                  || server.service.jobs().active(job -> true).isEmpty());
-      assertContains("is not signed", monitor.check(JobRecords.QUEUE).toString());
-    }
+    assertContains(
+        "is not signed", server.jobs.await(planted.id(), job -> job.problem().isEmpty()).problem());
     List<SensitiveRecord> waiting = server.signatures.unconfirmed();
     assertContains("secret.json", waiting.get(0).content());
     server.signatures.confirm(waiting);

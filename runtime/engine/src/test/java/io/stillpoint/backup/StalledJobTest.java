@@ -7,16 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.engine.JobAdmin;
-import io.stillpoint.engine.JobProblems;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.job.JobHealth;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.SlowBackend;
 import io.stillpoint.engine.testing.TestBackend;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.hc.api.Result;
@@ -27,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the reports about jobs without progress. Like those of another server, the observing
- * services share only the metadata store with the job's owner.
+ * Tests the reports about jobs without progress. Like those of another server, they come only from
+ * the metadata store.
  */
 @Tag("OPS-7")
 class StalledJobTest {
@@ -36,8 +38,8 @@ class StalledJobTest {
 
   private TestBackend backend;
   private BackupServer server;
-  private JobMonitor monitor;
-  private JobProblems health;
+
+  private JobHealth health;
   private JobAdmin jobs;
 
   @BeforeEach
@@ -45,14 +47,14 @@ class StalledJobTest {
     backend = slow.wrap(TestBackend.inFile(folder.resolve("local.db")));
     server = new BackupServer(folder, backend);
     server.createTable(TABLE, 3, 1);
-    monitor = new JobMonitor(server.engine.registry);
-    health = new JobProblems(server.engine.registry, monitor);
-    jobs = new JobAdmin(server.engine.registry, monitor);
+
+    health = new JobHealth(server.engine.jobs);
+    jobs = server.jobs;
   }
 
   @AfterEach
   void stop() {
-    monitor.close();
+
     server.close();
     backend.close();
   }
@@ -153,7 +155,7 @@ class StalledJobTest {
         "{'TableName':'Music','AttributeDefinitions':[{'AttributeName':'v','AttributeType':'S'}],'GlobalSecondaryIndexUpdates':[{'Create':{'IndexName':'byV','KeySchema':[{'AttributeName':'v','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}");
     assertEquals(TABLE, awaitProblem("backfill", SlowBackend.TIMEOUT).table());
     assertWarnsAfterStallTime(SlowBackend.TIMEOUT);
-    assertEquals("STALLED", awaitProblem("backfill", "No progress").state());
+    assertTrue(awaitProblem("backfill", "No progress").stalled());
     slow.capacity = Integer.MAX_VALUE;
     awaitHealthy();
     await("no job is listed", () -> jobs.list().isEmpty());
@@ -172,6 +174,9 @@ class StalledJobTest {
     slow.capacity = -1;
     assertEquals(TABLE, awaitProblem("ttl", SlowBackend.TIMEOUT).table());
     slow.capacity = Integer.MAX_VALUE;
-    await("no job is listed", () -> jobs.list().isEmpty());
+    await(
+        "the problem has ended",
+        () -> jobs.list().stream().allMatch(job -> job.problem().isEmpty()));
+    assertEquals(List.of(Stage.CONTINUOUS), jobs.list().stream().map(JobSummary::state).toList());
   }
 }

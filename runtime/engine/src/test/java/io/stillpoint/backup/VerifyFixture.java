@@ -225,7 +225,7 @@ abstract class VerifyFixture extends BackupFixture {
   private String jobWarning(boolean archive) {
     String job = admin().start(ACCOUNT, TABLE, archive, false, 0);
     finish(job);
-    return server.service.jobs().find(job).orElseThrow().status().problem();
+    return server.service.jobs().find(job).orElseThrow().status().problem().operatorText();
   }
 
   List<Summary> finish(String job) {

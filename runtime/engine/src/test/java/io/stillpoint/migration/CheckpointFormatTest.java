@@ -48,7 +48,7 @@ class CheckpointFormatTest {
   })
   void opensEachState(String phase, boolean stopped, boolean comparing, int quiet, String state) {
     Checkpoint checkpoint = open(phase, stopped, comparing, quiet);
-    assertEquals(state, checkpoint.state().label());
+    assertEquals(state, checkpoint.state().shown().name());
     assertEquals(phase.equals("COPYING"), checkpoint.firstCopy() != null);
     assertEquals(70, checkpoint.scanned());
     assertEquals("0", checkpoint.stream().shards().get(0).id);
@@ -68,7 +68,7 @@ class CheckpointFormatTest {
         checkpoint.scan().openSegments());
     checkpoint.completeCopy(now);
     checkpoint.advanceTo(now);
-    assertEquals("COMPARING", checkpoint.state().label());
+    assertEquals("COMPARING", checkpoint.state().shown().name());
     assertNull(checkpoint.backlog().synced());
   }
 }

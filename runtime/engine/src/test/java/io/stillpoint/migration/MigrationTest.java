@@ -24,13 +24,13 @@ import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
-import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableMigration;
+import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.migration.admin.Migrations.Plan;
 import io.stillpoint.migration.admin.Migrations.Request;
 import io.stillpoint.migration.admin.Migrations.Summary;
@@ -105,7 +105,7 @@ class MigrationTest {
     final TestEngine engine;
     final EngineService requests;
     final Client client;
-    final JobMonitor monitor;
+
     final KeyRing ring;
     final RecordSignatures signatures;
     final MigrationService migrations;
@@ -134,7 +134,7 @@ class MigrationTest {
               new AccountOperations(settings),
               settings);
       client = new Client(requests);
-      monitor = new JobMonitor(engine.registry);
+
       ring = TestKeys.ring(engine.registry, keyFolder);
       signatures = new RecordSignatures(ring);
       DynamoDbTransport transport =
@@ -153,8 +153,9 @@ class MigrationTest {
                   engine.operations,
                   transport,
                   signatures,
+                  engine.jobs,
                   lease),
-              monitor);
+              engine.jobs);
       requests.setFeatures(() -> List.of(new MigrationFeature(migrations)));
     }
 
@@ -167,7 +168,7 @@ class MigrationTest {
     @Override
     public void close() {
       migrations.close();
-      monitor.close();
+
       requests.close();
       engine.close();
     }
@@ -235,7 +236,7 @@ class MigrationTest {
   }
 
   private Summary awaitState(String state) {
-    until("the state is " + state, () -> status().state().equals(state));
+    until("the state is " + state, () -> status().state().name().equals(state));
     return status();
   }
 
@@ -257,7 +258,7 @@ class MigrationTest {
 
   private Summary finish(boolean trustStream) {
     target.migrations.finish(ACCOUNT, "Orders", 1, trustStream);
-    until("the request has ended", () -> !status().state().equals("FINISHING"));
+    until("the request has ended", () -> status().state() != Migrations.State.FINISHING);
     return status();
   }
 
@@ -299,7 +300,7 @@ class MigrationTest {
     awaitEqual();
     assertEquals(0, compare().differences());
     change(500);
-    assertEquals("FINISHED", finish(true).state());
+    assertEquals(Migrations.State.FINISHED, finish(true).state());
     assertEquals(source.contents(), target.contents(), "[BKP-10/drained]");
   }
 
@@ -348,7 +349,7 @@ class MigrationTest {
     assertEquals(0, compare().differences(), "[BKP-10/ttl]");
     assertEquals(List.of(), target.engine.backends.slots().holders("local"));
 
-    assertEquals("FINISHED", finish().state());
+    assertEquals(Migrations.State.FINISHED, finish().state());
 
     target.client.ok("PutItem", item(1, "x"));
     until("the item expires", () -> !target.contents().contains("'-1'"));
@@ -362,7 +363,7 @@ class MigrationTest {
             "SearchVectors",
             "{'TableName':'Orders','IndexName':'near','SearchVector':[{'N':'7'}],'TopK':1}"));
     assertThrows(AdminException.class, () -> target.migrations.abort(ACCOUNT, "Orders"));
-    assertEquals("FINISHED", target.migrations.list().get(0).state());
+    assertEquals(Migrations.State.FINISHED, target.migrations.list().get(0).state());
   }
 
   @Test
@@ -375,7 +376,7 @@ class MigrationTest {
 
     Summary refused = finish(true);
 
-    assertEquals("FOLLOWING", refused.state(), "[BKP-10/quiet]");
+    assertEquals(Migrations.State.FOLLOWING, refused.state(), "[BKP-10/quiet]");
     assertContains("still being written", refused.notes().get(0));
     target.migrations.abort(ACCOUNT, "Orders");
     assertEquals("{'TableNames':[]}", target.client.ok("ListTables", "{}"));
@@ -389,7 +390,7 @@ class MigrationTest {
     proxy.silent = true;
     IntStream.range(0, 5).forEach(this::change);
 
-    assertEquals("FINISHED", finish().state());
+    assertEquals(Migrations.State.FINISHED, finish().state());
 
     assertEquals(source.contents(), target.contents(), "[BKP-10/silent]");
   }
@@ -412,7 +413,7 @@ class MigrationTest {
 
     Summary refused = finish();
 
-    assertEquals("FOLLOWING", refused.state());
+    assertEquals(Migrations.State.FOLLOWING, refused.state());
     assertContains("writers", refused.notes().get(0));
   }
 
@@ -511,15 +512,15 @@ class MigrationTest {
           "the request has ended",
           () -> {
             target.engine.clock.advance(Duration.ofMillis(300));
-            return !status().state().equals("FINISHING");
+            return status().state() != Migrations.State.FINISHING;
           });
-      assertEquals("FOLLOWING", status().state(), "[BKP-10/children]");
+      assertEquals(Migrations.State.FOLLOWING, status().state(), "[BKP-10/children]");
     }
 
     assertContains("no child", status().notes().get(0));
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
     proxy.listedShards = 5;
-    assertEquals("FINISHED", finish(true).state());
+    assertEquals(Migrations.State.FINISHED, finish(true).state());
     assertEquals(source.contents(), target.contents());
   }
 
@@ -546,7 +547,7 @@ class MigrationTest {
     IntStream.range(2, 50)
         .forEach(key -> source.client.ok("PutItem", item(key, "large").replace("'Item':{", large)));
     compare();
-    assertEquals("FINISHED", finish().state());
+    assertEquals(Migrations.State.FINISHED, finish().state());
     for (int key = -1; key < 50; key++) {
       String get = "{'TableName':'Orders','Key':{'k':{'N':'" + key + "'}}}";
       assertEquals(
@@ -562,7 +563,7 @@ class MigrationTest {
     until("part is copied", () -> status().progress().done() > 0);
     proxy.edit = answer -> "down";
     until("no slot is held", () -> target.engine.backends.slots().holders("local").isEmpty());
-    assertEquals("COPYING", status().state());
+    assertEquals(Migrations.State.COPYING, status().state());
     proxy.edit = answer -> answer;
     awaitEqual();
   }
@@ -577,7 +578,7 @@ class MigrationTest {
       target.migrations.compare(ACCOUNT, "Orders");
     }
     until("part is scanned", () -> status().progress().done() > 20);
-    assertEquals(state, status().state());
+    assertEquals(state, status().state().name());
 
     // A swap to a backend with another scan order has this effect on cursors.
     TableLineage moved = new TableLineage(0, System.currentTimeMillis(), false);
@@ -664,13 +665,13 @@ class MigrationTest {
     until(
         "it has reached the gap",
         () ->
-            status().state().equals("STOPPED")
+            status().state() == Migrations.State.STOPPED
                 || (gap.equals("unreported")
                     && target.contents().contains(afterGap)
                     && status().lag().toMinutes() == 0));
     Summary stopped = status();
 
-    assertEquals("STOPPED", stopped.state(), "[BKP-10/gap]");
+    assertEquals(Migrations.State.STOPPED, stopped.state(), "[BKP-10/gap]");
     assertContains(problem, stopped.problem());
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
     assertThrows(AdminException.class, () -> finish());
@@ -747,7 +748,7 @@ class MigrationTest {
     start(40);
     until("part is copied", () -> status().progress().done() > 20);
     restart(Duration.ofMinutes(20), () -> IntStream.range(0, 20).forEach(this::change));
-    assertEquals("COPYING", status().state());
+    assertEquals(Migrations.State.COPYING, status().state());
     awaitEqual();
   }
 
@@ -841,9 +842,14 @@ class MigrationTest {
         "the job has read the definition",
         () ->
             contacted.getAsBoolean()
-                || target.monitor.check(MigrationJobs.QUEUE).toString().contains("was changed"));
+                || target
+                    .engine
+                    .jobs
+                    .unfinished(MigrationJobs.QUEUE)
+                    .toString()
+                    .contains("was changed"));
     assertFalse(contacted.getAsBoolean(), "[OPS-5/signed]");
-    assertEquals("UNSIGNED", status().state());
+    assertEquals(Migrations.State.UNSIGNED, status().state());
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
     assertContains("file:/secret", target.signatures.unconfirmed().get(0).content());
     target.migrations.abort(ACCOUNT, "Orders");
@@ -881,8 +887,9 @@ class MigrationTest {
           "the job was tried",
           () ->
               keyless
-                  .monitor
-                  .check(MigrationJobs.QUEUE)
+                  .engine
+                  .jobs
+                  .unfinished(MigrationJobs.QUEUE)
                   .toString()
                   .contains("same keys/master.key"));
       Request second =
@@ -912,7 +919,7 @@ class MigrationTest {
     proxy.failing = Set.of("DescribeTimeToLive", "ListTagsOfResource");
     Summary finished = finish();
 
-    assertEquals("FINISHED", finished.state());
+    assertEquals(Migrations.State.FINISHED, finished.state());
     assertEquals(2, finished.notes().size(), finished.notes().toString());
     String arn = TestEngine.text(target.engine.describe("Orders"), "TableArn");
     assertContains("shop", target.client.ok("ListTagsOfResource", "{'ResourceArn':'" + arn + "'}"));

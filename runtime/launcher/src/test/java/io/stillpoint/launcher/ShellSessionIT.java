@@ -200,13 +200,13 @@ class ShellSessionIT {
             "snapshot:export", "Music", file.toString(), "--rate", "10", "--data", "d");
     assertEquals(0, export.awaitExit(), export::transcript);
     String progress =
-        "\\d+ items \\([\\d.]+ (Ki)?B\\) in [\\d.]+ s, \\d+ items/s(, about \\d+ s left)?";
+        "Exporting: (\\d+% of )?\\d+ items?(, \\d+ items?/s)?(, about \\d+ m?s left)?\\."
+            + "( [\\d.]+ (Ki)?B so far\\.)?";
     assertTrue(export.err().size() >= 3, export::transcript);
     assertTrue(export.err().get(0).startsWith("The export continues if the shell closes"));
     List<String> shown = export.err().subList(1, export.err().size());
     shown.forEach(line -> assertTrue(line.matches(progress), export::transcript));
-    int first = Integer.parseInt(shown.get(0).split(" ", 2)[0]);
-    assertTrue(first > 0 && first < ITEMS, export::transcript);
+    assertTrue(shown.stream().distinct().count() > 1, export::transcript);
     assertTrue(
         export.out().get(0).matches("Exported: +" + ITEMS + " items .*"), export::transcript);
     assertEquals(ITEMS, Files.readAllLines(file).size());

@@ -1,13 +1,12 @@
 package io.stillpoint.backup.admin;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Describes a backup.
  *
- * @param state {@code CREATING} or {@code AVAILABLE}
- * @param consistency {@code SNAPSHOT} or {@code LOGICAL_COPY}; like {@code backend}, empty while
- *     CREATING
+ * @param consistency like {@code backend}, empty while CREATING
  * @param time the time of the data; while CREATING, that of the request
  * @param bytes the DynamoDB size of the items
  */
@@ -17,9 +16,24 @@ public record BackupSummary(
     String name,
     String account,
     String table,
-    String state,
-    String consistency,
+    State state,
+    Optional<Consistency> consistency,
     String backend,
     Instant time,
     long items,
-    long bytes) {}
+    long bytes) {
+
+  /** Whether a backup can be used. */
+  public enum State {
+    CREATING,
+    AVAILABLE
+  }
+
+  /** How the items of a backup were read. */
+  public enum Consistency {
+    /** All items are of one instant. */
+    SNAPSHOT,
+    /** The items were read while clients wrote, and may include only part of a transaction. */
+    LOGICAL_COPY
+  }
+}

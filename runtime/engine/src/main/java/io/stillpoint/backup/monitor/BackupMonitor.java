@@ -131,7 +131,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
                         : "The last verification of '")
                     + job.table().name()
                     + "' failed: "
-                    + job.status().problem())
+                    + job.status().problem().operatorText())
         .toList();
   }
 }

@@ -223,8 +223,15 @@ public final class BackupAdmin implements Backups {
         info.name(),
         info.table().account(),
         info.table().name(),
-        backup.state().name(),
-        origin.map(known -> known.consistency().name()).orElse(""),
+        backup.state() == BackupCatalog.State.AVAILABLE
+            ? BackupSummary.State.AVAILABLE
+            : BackupSummary.State.CREATING,
+        origin.map(
+            known ->
+                switch (known.consistency()) {
+                  case SNAPSHOT -> BackupSummary.Consistency.SNAPSHOT;
+                  case LOGICAL_COPY -> BackupSummary.Consistency.LOGICAL_COPY;
+                }),
         origin.map(BackupInfo.Origin::backend).orElse(""),
         origin.map(BackupInfo.Origin::time).orElse(info.created()),
         info.items(),

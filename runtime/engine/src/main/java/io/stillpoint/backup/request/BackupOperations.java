@@ -21,7 +21,6 @@ import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
-import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -310,7 +309,7 @@ public final class BackupOperations {
               String reason =
                   transfers
                       .find(caller, arn, Kind.BACKUP)
-                      .map(job -> ClientMessages.withoutCause(job.status().problem()))
+                      .map(job -> job.status().problem().clientText())
                       .orElse("");
               return new ServiceException(
                   ErrorType.BACKUP_NOT_FOUND,

@@ -9,13 +9,13 @@ import io.stillpoint.backup.JobStatus;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.Digests;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
@@ -264,7 +264,7 @@ final class TransferOperations {
     boolean export = job.kind() == Kind.EXPORT;
     boolean completed = job.status().state() == JobStatus.State.COMPLETED;
     boolean failed = job.status().isFinished() && !completed;
-    boolean skipped = job.status().problem().startsWith(JobStatus.SKIPPED_ITEMS);
+    boolean skipped = job.status().problem().code() == Problem.Code.INVALID_ITEMS;
     long errors = job.status().checkpoint().errors();
     JobStatus.Activity activity = job.status().activity();
     JsonWriter out =
@@ -280,7 +280,7 @@ final class TransferOperations {
       out.member(
               "FailureCode",
               export ? "ExportFailed" : skipped ? "ItemValidationError" : "ImportFailed")
-          .member("FailureMessage", ClientMessages.withoutCause(job.status().problem()));
+          .member("FailureMessage", job.status().problem().clientText());
     }
     if (export) {
       out.member("S3Bucket", job.get(Parameter.BUCKET))

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param nextWake the time of the next scheduled transition, if any
  * @param wakes the number of wake-ups by reason
  * @param operations table creations and deletions in progress
- * @param backfills index backfills running on this server
+ * @param backfills the unfinished index backfills of all servers
  * @param drops deferred drops, with one element for each lock that blocks one
  * @param problem the reason why the operations could not be listed, or empty
  */
@@ -82,12 +82,11 @@ public record PollerStatus(
   /**
    * An index backfill in progress.
    *
-   * @param table the table name, or its ID until the first page has been read
-   * @param index the index name; empty until the first page has been read
-   * @param items the number of items scanned since this server claimed the job
-   * @param state {@code BACKFILLING}, {@code WAITING} after a failure, or {@code ACTIVATING}
+   * @param index the index name, or {@code (TTL)} for the expiry index
+   * @param items the number of items scanned
+   * @param state the state of its job; see {@link Jobs}
    * @param problem the reason for waiting, or empty
    */
   public record Backfill(
-      String instance, String table, String index, long items, String state, String problem) {}
+      String instance, String table, String index, long items, JobState state, String problem) {}
 }

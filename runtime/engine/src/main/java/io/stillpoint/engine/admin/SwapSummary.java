@@ -1,6 +1,8 @@
 package io.stillpoint.engine.admin;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -8,10 +10,7 @@ import java.util.OptionalLong;
  *
  * @param servingInstance the instance that currently serves the table
  * @param otherInstance the target before cutover; the instance with the old copy after cutover
- * @param state {@code MOVING}, {@code CUT_OVER}, {@code ABORTING}, {@code FINISHING} or {@code
- *     ENDED}
- * @param phase the current step, such as {@code COPYING}; empty if the swap has ended or waits for
- *     an operator
+ * @param phase the current step; empty if the swap has ended or waits for an operator
  * @param progress the progress of the current phase
  * @param cutovers the number of cutovers, including those of {@link Swaps#back}
  * @param items the number of items that the bulk copy has transferred
@@ -24,6 +23,7 @@ import java.util.OptionalLong;
  * @param needsRecovery whether the table was lost after its cutover, so that the swap can be
  *     neither finished nor reversed before {@code backend:recover}
  * @param problem the reason why the swap is waiting or was aborted, or empty
+ * @param actions what an operator can do with the whole swap now
  */
 public record SwapSummary(
     String id,
@@ -31,8 +31,8 @@ public record SwapSummary(
     String table,
     String servingInstance,
     String otherInstance,
-    String state,
-    String phase,
+    State state,
+    Optional<SwapPhase> phase,
     Progress progress,
     long cutovers,
     long items,
@@ -44,9 +44,25 @@ public record SwapSummary(
     Instant startedAt,
     Instant updatedAt,
     boolean needsRecovery,
-    String problem) {
+    String problem,
+    List<JobAction> actions) {
+
+  /** The state of a swap. */
+  public enum State {
+    /** The table is being copied to the other instance. */
+    MOVING,
+    /** The table has moved, and its old copy is kept. */
+    CUT_OVER,
+    /** The move is being canceled. */
+    ABORTING,
+    /** The old copy is being deleted. */
+    FINISHING,
+    /** Only the serving instance has the table. */
+    ENDED
+  }
+
   /** Returns whether the swap has ended or is waiting for an operator's decision. */
   public boolean isSettled() {
-    return state.equals("CUT_OVER") || state.equals("ENDED");
+    return state == State.CUT_OVER || state == State.ENDED;
   }
 }

@@ -11,6 +11,7 @@ import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;

@@ -7,6 +7,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
@@ -23,13 +24,13 @@ import org.slf4j.LoggerFactory;
  * schedules the next run, so runs never overlap. Saving progress also renews the lease and checks
  * the fencing token.
  */
-final class ClaimedJob<H extends JobHandler> implements Runnable {
+final class ClaimedJob implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimedJob.class);
   private static final Bytes CANCELED_RESULT = Bytes.utf8("cancelled");
 
-  private final JobRunner<H> runner;
+  private final JobRunner runner;
   private final Claim claim;
-  private final H handler;
+  private final JobHandler handler;
   private JobProgress progress;
   private boolean saved = true;
   private Countdown renewal;
@@ -42,26 +43,24 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
   /** Whether the failure was a {@link JobDeclinedException}. */
   private boolean declined;
 
-  private volatile String problem = "";
+  /** The clock's nanoseconds up to which the time spent on the job has been counted. */
+  private long countedUntil;
 
   /** Whether the job is blocked, and therefore exempt from the runner's concurrency limit. */
   private volatile boolean blocked;
 
-  ClaimedJob(JobRunner<H> runner, Claim claim, H handler) {
+  ClaimedJob(JobRunner runner, Claim claim, JobHandler handler) {
     this.runner = runner;
     this.claim = claim;
     this.handler = handler;
     this.renewal = runner.clock().after(runner.lease().dividedBy(3));
-    this.progress = JobProgress.of(claim.job());
+    this.progress = JobProgress.of(claim.job()).claimedAt(runner.clock().instant());
+    this.countedUntil = runner.clock().nanoTime();
     this.result = claim.job().cancelled() ? CANCELED_RESULT : null;
   }
 
   String id() {
     return claim.job().id();
-  }
-
-  JobRunner.Status<H> status() {
-    return new JobRunner.Status<>(handler, problem);
   }
 
   boolean isBlocked() {
@@ -81,7 +80,6 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
         next = releaseForRetry();
       } else {
         next = stepping ? step() : result == null ? save() : complete();
-        problem = "";
       }
     } catch (StorageException | ServiceException e) {
       LOG.info("Job {} will be retried: {}", id(), e.getMessage());
@@ -105,13 +103,16 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     long start = runner.clock().nanoTime();
     JobHandler.Step step = handler.step();
     boolean wasBlocked = blocked;
-    String earlierProblem = progress.problem();
+    Problem earlierProblem = progress.problem();
     blocked = step instanceof JobHandler.Step.Blocked || step instanceof JobHandler.Step.Queued;
     Duration delay = Duration.ZERO;
     if (step instanceof JobHandler.Step.Throttled throttled) {
       delay = renewLeaseIfDue(throttled.delay());
     } else if (step instanceof JobHandler.Step.Queued queued) {
       advanceTo(progress.checkpoint());
+      progress = progress.withProblem(handler.problem());
+      // Time in a queue would distort the rate.
+      countedUntil = runner.clock().nanoTime();
       delay = renewLeaseIfDue(queued.delay());
     } else if (step instanceof JobHandler.Step.Blocked waiting) {
       record(waiting.progress());
@@ -135,7 +136,12 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
     if (!checkpoint.equals(progress.checkpoint())) {
       advanceTo(checkpoint);
     }
-    progress = progress.withProblem(handler.problem());
+    long now = runner.clock().nanoTime();
+    progress =
+        progress
+            .withWork(handler.work(), Duration.ofNanos(now - countedUntil))
+            .withProblem(handler.problem());
+    countedUntil = now;
   }
 
   private void advanceTo(Bytes checkpoint) {
@@ -223,13 +229,13 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
    * @return the delay before the next run, or null if this server no longer holds the job
    */
   private @Nullable Duration handleFailure(boolean stepping, String reason) {
-    problem = reason;
+
     if (!stepping) {
       return JobRunner.RETRY_DELAY;
     }
     failed = true;
     if (!runner.isStopping()) {
-      progress = progress.withProblem(reason);
+      progress = progress.withProblem(Problem.forOperator(Problem.Code.FAILURE, reason));
     }
     try {
       return releaseForRetry();
@@ -244,7 +250,7 @@ final class ClaimedJob<H extends JobHandler> implements Runnable {
       Duration delay = declined ? JobRunner.POLL_INTERVAL : runner.retryDelay(id());
       if (release(delay)) {
         // Every other server polls once between the two times of a declined job.
-        runner.onReleased(this, status(), declined ? delay.multipliedBy(2) : delay);
+        runner.onReleased(this, declined ? delay.multipliedBy(2) : delay);
       } else {
         runner.onFinished(this);
       }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.job;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.admin.Problem;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,9 +24,17 @@ public interface JobHandler {
    */
   Step step();
 
-  /** Returns what held up the last step although it did not throw, or an empty string. */
-  default String problem() {
-    return "";
+  /** Returns what held up the last step although it did not throw, or {@link Problem#NONE}. */
+  default Problem problem() {
+    return Problem.NONE;
+  }
+
+  /**
+   * Returns how far the job has come after the last step. The runner stores it with the checkpoint,
+   * and derives the rate and the time left. If the count falls, a new phase has begun.
+   */
+  default Work work() {
+    return new Work(0, 0);
   }
 
   /**
@@ -41,6 +50,13 @@ public interface JobHandler {
    * Frees resources held between steps when the job leaves this server. Never called during a step.
    */
   default void close() {}
+
+  /**
+   * An amount of work, usually in items.
+   *
+   * @param total the estimated amount of the whole phase, or 0 if unknown
+   */
+  record Work(long done, long total) {}
 
   /** The result of one step. */
   sealed interface Step {

@@ -1,21 +1,62 @@
 package io.stillpoint.engine.job;
 
 import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.coordination.JobQueue;
+import io.stillpoint.engine.admin.JobAction;
+import java.time.Instant;
+import java.util.List;
 
 /**
- * Associates a job queue with the handlers that execute its jobs.
+ * A kind of long operation. It supplies the steps of its jobs, their states, their descriptions and
+ * the actions that they allow.
  *
- * @param <H> the handler type
+ * <p>To add a kind, implement this interface and create a {@link JobRunner} for it on every server.
+ * Its jobs then appear in {@code job:list}, the web console, the metrics and the health check.
+ *
+ * <p>Implementations must be thread-safe. A method that blocks may throw {@code StorageException}
+ * or {@code ServiceException}.
  */
-public interface JobKind<H extends JobHandler> {
+public interface JobKind {
   /** Returns the queue name, which must be the same on every server of the cluster. */
   String queue();
 
   /**
-   * Creates a handler that continues from {@link Job#progress}. Must be thread-safe and must not
-   * block.
+   * Creates a handler that continues from {@link Job#progress}. Must not block.
    *
    * @throws IllegalArgumentException if the payload cannot be decoded
    */
-  H resume(Job job);
+  JobHandler resume(Job job);
+
+  /**
+   * Describes a job for operators. The job may run on another server or have ended, so this method
+   * relies only on what is stored. May block.
+   */
+  JobDescription describe(JobReport report);
+
+  /**
+   * Describes the jobs that finished after a time, if this kind keeps records of them. May block.
+   */
+  default List<JobDescription> history(Instant since) {
+    return List.of();
+  }
+
+  /** Returns the ID in the queue of the job that {@link #describe} gives this ID. */
+  default String queueId(String id) {
+    return id;
+  }
+
+  /**
+   * Stops a job whose description allows {@link JobAction#CANCEL}. By default, the runner ends the
+   * job after its current step, and nothing is undone. May block.
+   *
+   * @return false if the job was no longer running
+   */
+  default boolean cancel(Job job, JobQueue queue) {
+    return queue.cancel(job.id(), JobRunner.defaultDeadline());
+  }
+
+  /** Returns the sentence for an operator who tries to cancel a job that does not allow it. */
+  default String cancelAdvice(Job job) {
+    return "It cannot be canceled in its current state.";
+  }
 }

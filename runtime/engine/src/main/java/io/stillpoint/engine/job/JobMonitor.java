@@ -6,11 +6,16 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.time.Scheduler;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -19,11 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the jobs that fail or have stalled, on any server.
+ * Knows this server's kinds of jobs, and observes their jobs on all servers.
  *
  * <p>The monitor reads the stored progress of each job, and measures with its own clock how long
  * that stays the same. It therefore needs nothing from the job's owner, which may hang or be gone,
- * and the servers' clocks need not agree. Thread-safe.
+ * and the servers' clocks need not agree.
+ *
+ * <p>Thread-safe. Methods that read jobs block, and fail like those of {@link NameRegistry}.
  */
 @Component(service = JobMonitor.class)
 public final class JobMonitor implements AutoCloseable {
@@ -39,40 +46,14 @@ public final class JobMonitor implements AutoCloseable {
   /** Not a runner's executor, whose threads may be the ones that hang. */
   private final Scheduler poller;
 
+  /** The kinds that have a runner, by queue. */
+  private final Map<String, JobKind> kinds = new ConcurrentSkipListMap<>();
+
   /** The latest observations, by queue and job ID. */
-  private final Map<String, Map<String, Observation>> queues = new ConcurrentHashMap<>();
+  private final Map<String, Map<String, Observation>> observations = new ConcurrentHashMap<>();
 
+  /** A job's count of advances, and the clock's nanoseconds when it was first seen. */
   private record Observation(long advances, long since) {}
-
-  /**
-   * A job that has failed since it last advanced, or has stalled.
-   *
-   * @param idle for how long this server has seen no progress
-   * @param problem the last failure or obstacle, or empty if there was none
-   */
-  public record Report(Job job, Duration idle, String problem) {
-    public boolean isStalled() {
-      return idle.compareTo(STALL_TIME) >= 0;
-    }
-
-    /**
-     * Describes the job's condition for an operator.
-     *
-     * @param known what the job's own record says, or empty; included in the result
-     */
-    public String describe(String known) {
-      String cause = known.contains(problem) ? known : (known + " " + problem).strip();
-      if (!isStalled()) {
-        return cause;
-      }
-      return "No progress for %d min. %s"
-          .formatted(
-              idle.toMinutes(),
-              cause.isEmpty()
-                  ? "It has reported no error; its last owner is " + job.owner() + "."
-                  : cause);
-    }
-  }
 
   @Activate
   public JobMonitor(@Reference NameRegistry registry) {
@@ -81,47 +62,78 @@ public final class JobMonitor implements AutoCloseable {
     poller.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
-  /** Starts observing a queue in the background. Does not block. */
-  public void watch(String queue) {
-    queues.putIfAbsent(queue, Map.of());
+  NameRegistry registry() {
+    return registry;
+  }
+
+  void register(JobKind kind) {
+    kinds.put(kind.queue(), kind);
+  }
+
+  void unregister(JobKind kind) {
+    kinds.remove(kind.queue(), kind);
+  }
+
+  /** Returns the registered kinds, ordered by queue. */
+  List<JobKind> kinds() {
+    return List.copyOf(kinds.values());
   }
 
   private void poll() {
     try {
-      queues.keySet().forEach(this::check);
+      kinds.keySet().forEach(this::unfinished);
     } catch (RuntimeException e) {
       LOG.debug("Cannot read the progress of jobs; will retry", e);
     }
   }
 
-  /**
-   * Reads a queue, and reports its failing and stalled jobs, oldest first. Blocks, and fails like
-   * the methods of {@link NameRegistry}.
-   */
-  public List<Report> check(String queue) {
+  /** Reports the unfinished jobs of a queue, oldest first. */
+  public List<JobReport> unfinished(String queue) {
+    Set<String> ended = new HashSet<>(observationsOf(queue).keySet());
     List<Job> jobs;
     try (Lease<CoordinationStore> store = registry.lease()) {
       jobs = store.service().jobs().unfinished(queue, MAX_JOBS, JobRunner.defaultDeadline());
     }
-    long now = registry.clock().nanoTime();
-    Map<String, Observation> before = queues.getOrDefault(queue, Map.of());
-    Map<String, Observation> after = new HashMap<>();
-    List<Report> reports = new ArrayList<>();
-    for (Job job : jobs) {
-      JobProgress progress = JobProgress.of(job);
-      Observation seen = before.get(job.id());
-      // A job that has never been claimed waits for its turn.
-      if (seen == null || seen.advances() != progress.advances() || job.generation() == 0) {
-        seen = new Observation(progress.advances(), now);
-      }
-      after.put(job.id(), seen);
-      Report report = new Report(job, Duration.ofNanos(now - seen.since()), progress.problem());
-      if (report.isStalled() || !report.problem().isEmpty()) {
-        reports.add(report);
-      }
+    ended.removeAll(jobs.stream().map(Job::id).collect(Collectors.toSet()));
+    ended.forEach(observationsOf(queue)::remove);
+    return jobs.stream().map(this::observe).toList();
+  }
+
+  /** Reports a job by its ID in the queue, even if it has ended. */
+  Optional<JobReport> find(String queueId) {
+    try (Lease<CoordinationStore> store = registry.lease()) {
+      return store.service().jobs().find(queueId, JobRunner.defaultDeadline()).map(this::observe);
     }
-    queues.put(queue, after);
-    return reports;
+  }
+
+  private JobReport observe(Job job) {
+    JobProgress stored = JobProgress.of(job);
+    Instant startedAt = Objects.requireNonNullElse(stored.startedAt(), registry.clock().instant());
+    return new JobReport(
+        JobProgress.forHandler(job),
+        stored.work(),
+        startedAt,
+        idleTime(job, stored.advances()),
+        stored.problem());
+  }
+
+  private Duration idleTime(Job job, long advances) {
+    // A job that has never been claimed waits for its turn.
+    if (job.generation() == 0 || job.state() == Job.State.DONE) {
+      return Duration.ZERO;
+    }
+    long now = registry.clock().nanoTime();
+    Observation seen =
+        observationsOf(job.queue())
+            .merge(
+                job.id(),
+                new Observation(advances, now),
+                (earlier, latest) -> earlier.advances() == advances ? earlier : latest);
+    return Duration.ofNanos(Math.max(0, now - seen.since()));
+  }
+
+  private Map<String, Observation> observationsOf(String queue) {
+    return observations.computeIfAbsent(queue, unused -> new ConcurrentHashMap<>());
   }
 
   @Deactivate

@@ -1,10 +1,20 @@
 package io.stillpoint.engine.job;
 
+import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
-import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.format.item.CanonicalJson;
-import java.util.Map;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the runner stores as a job's {@linkplain Job#progress progress}, for the next owner and for
@@ -12,34 +22,89 @@ import java.util.Map;
  *
  * @param checkpoint the handler's checkpoint
  * @param advances the number of steps that advanced the job or found that it was not its turn
- * @param problem the last failure or obstacle since then, or empty
+ * @param problem the last failure or obstacle since then; only its operator's text is stored
+ * @param work what the handler last reported, and the time that all owners have spent on it
+ * @param startedAt when the job was first claimed, or null if no owner has stored that
  */
-record JobProgress(Bytes checkpoint, long advances, String problem) {
+record JobProgress(
+    Bytes checkpoint, long advances, Problem problem, Progress work, @Nullable Instant startedAt) {
   private static final int MAX_PROBLEM_LENGTH = 2_000;
 
+  private static final Layout<Problem> PROBLEM =
+      fields ->
+          Problem.forOperator(
+              fields.withDefault(
+                  "problemCode",
+                  FieldType.enumOf(Problem.Code.class),
+                  Problem::code,
+                  Problem.Code.FAILURE),
+              fields
+                  .withDefault(
+                      "problem", BINARY, problem -> Bytes.utf8(problem.operatorText()), Bytes.EMPTY)
+                  .utf8());
+
+  private static final Layout<Progress> WORK =
+      fields ->
+          new Progress(
+              fields.withDefault("done", LONG, Progress::done, 0L),
+              fields.withDefault("total", LONG, Progress::total, 0L),
+              Duration.ofMillis(
+                  fields.withDefault("millis", LONG, work -> work.elapsed().toMillis(), 0L)));
+
+  private static final RecordCodec<JobProgress> CODEC =
+      RecordCodec.item(
+          "job progress",
+          fields ->
+              new JobProgress(
+                  fields.required("checkpoint", BINARY, JobProgress::checkpoint),
+                  fields.required("advances", LONG, JobProgress::advances),
+                  fields.inline(PROBLEM, JobProgress::problem),
+                  fields.inline(WORK, JobProgress::work),
+                  fields.optional("started", EPOCH_MILLIS, JobProgress::startedAt)));
+
   static JobProgress of(Job job) {
-    Map<String, AttributeValue> item =
-        job.progress().isEmpty() ? Map.of() : CanonicalJson.decodeItem(job.progress());
-    if (item.get("checkpoint") instanceof AttributeValue.B checkpoint
-        && item.get("advances") instanceof AttributeValue.N advances
-        && item.get("problem") instanceof AttributeValue.B problem) {
-      return new JobProgress(
-          checkpoint.value(), advances.value().longValueExact(), problem.value().utf8());
-    }
     // A new job has no progress, and earlier versions stored a backfill's checkpoint directly.
-    return new JobProgress(job.progress(), 0, "");
+    boolean wrapped =
+        !job.progress().isEmpty()
+            && CanonicalJson.decodeItem(job.progress()).containsKey("advances");
+    return wrapped
+        ? CODEC.decode(job.progress())
+        : new JobProgress(job.progress(), 0, Problem.NONE, Progress.NONE, null);
+  }
+
+  /** Returns this progress with a start time, unless it has one. */
+  JobProgress claimedAt(Instant now) {
+    return startedAt != null ? this : new JobProgress(checkpoint, advances, problem, work, now);
   }
 
   JobProgress advancedTo(Bytes next) {
-    return new JobProgress(next, advances + 1, "");
+    return new JobProgress(next, advances + 1, Problem.NONE, work, startedAt);
   }
 
-  /** Returns this progress with a new problem. An empty one keeps the last. */
-  JobProgress withProblem(String next) {
-    return next.isEmpty()
-        ? this
-        : new JobProgress(
-            checkpoint, advances, next.substring(0, Math.min(next.length(), MAX_PROBLEM_LENGTH)));
+  /**
+   * Returns this progress with the handler's latest count.
+   *
+   * @param spent the time since the previous count
+   */
+  JobProgress withWork(JobHandler.Work next, Duration spent) {
+    boolean samePhase = next.done() >= work.done();
+    Duration elapsed = samePhase ? work.elapsed().plus(spent) : spent;
+    return new JobProgress(
+        checkpoint, advances, problem, new Progress(next.done(), next.total(), elapsed), startedAt);
+  }
+
+  /**
+   * Returns this progress with a new problem. Without one, a failure stays until the job advances.
+   */
+  JobProgress withProblem(Problem next) {
+    if (!next.exists() && problem.code() == Problem.Code.FAILURE) {
+      return this;
+    }
+    String text = next.operatorText();
+    Problem shortened =
+        Problem.forOperator(
+            next.code(), text.substring(0, Math.min(text.length(), MAX_PROBLEM_LENGTH)));
+    return new JobProgress(checkpoint, advances, shortened, work, startedAt);
   }
 
   /** Returns the job as its handler sees it, with the checkpoint as its progress. */
@@ -57,10 +122,6 @@ record JobProgress(Bytes checkpoint, long advances, String problem) {
   }
 
   Bytes encode() {
-    return CanonicalJson.encode(
-        Map.of(
-            "checkpoint", AttributeValue.b(checkpoint),
-            "advances", AttributeValue.n(advances),
-            "problem", AttributeValue.b(Bytes.utf8(problem))));
+    return CODEC.encode(this);
   }
 }

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +37,8 @@ import org.slf4j.LoggerFactory;
  * claimable when their leases expire or the recovery epoch advances.
  *
  * <p>Thread-safe. Construction does not access a database.
- *
- * @param <H> the handler type
  */
-public final class JobRunner<H extends JobHandler> implements AutoCloseable {
+public final class JobRunner implements AutoCloseable {
   /** Minimum delay before a failed operation is retried. */
   static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -67,8 +64,9 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   /** Maximum number of unfinished jobs, oldest first, that a search by name examines. */
   private static final int MAX_UNFINISHED_SCAN = 1000;
 
+  private final JobMonitor monitor;
   private final NameRegistry registry;
-  private final JobKind<H> kind;
+  private final JobKind kind;
   private final Scheduler scheduler;
   private final Duration lease;
 
@@ -80,31 +78,26 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   /** Payloads not yet added to the queue, by job name. Coalesces repeated submissions. */
   private final Map<String, Bytes> pending = new ConcurrentHashMap<>();
 
-  private final Map<String, ClaimedJob<H>> claimed = new ConcurrentHashMap<>();
-  private final Map<String, Failure<H>> failed = new ConcurrentHashMap<>();
-
-  /**
-   * A job that this server is running, or has released after a failure.
-   *
-   * @param problem the last failure, or empty if the job is healthy
-   */
-  public record Status<H>(H handler, String problem) {}
+  private final Map<String, ClaimedJob> claimed = new ConcurrentHashMap<>();
+  private final Map<String, Failure> failed = new ConcurrentHashMap<>();
 
   /** A job's consecutive failures on this server. Expires, since another server may take over. */
-  private record Failure<H>(Status<H> status, int failures, Countdown retention) {}
+  private record Failure(int failures, Countdown retention) {}
 
   /**
-   * Creates a runner and starts polling.
+   * Creates a runner, makes its kind known to operators, and starts polling.
    *
-   * @param registry provides the metadata store, which holds the queue
+   * @param monitor reports the jobs, and provides the metadata store that holds the queue
    * @param scheduler runs the steps; {@link #close} closes it
    * @param lease how long an unresponsive server keeps a job; must exceed the longest step
    */
-  public JobRunner(NameRegistry registry, JobKind<H> kind, Scheduler scheduler, Duration lease) {
-    this.registry = registry;
+  public JobRunner(JobMonitor monitor, JobKind kind, Scheduler scheduler, Duration lease) {
+    this.monitor = monitor;
+    this.registry = monitor.registry();
     this.kind = kind;
     this.scheduler = scheduler;
     this.lease = lease;
+    monitor.register(kind);
     scheduler.repeat(this::wake, POLL_INTERVAL, POLL_INTERVAL);
     scheduler.repeat(() -> purge(JOB_RETENTION), POLL_INTERVAL, PURGE_INTERVAL);
   }
@@ -198,12 +191,9 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
     }
   }
 
-  /** Returns the status of this server's running and recently failed jobs. */
-  public List<Status<H>> status() {
-    return Stream.concat(
-            claimed.values().stream().map(ClaimedJob::status),
-            failed.values().stream().map(Failure::status))
-        .toList();
+  /** Returns whether this server neither holds a job nor has recently released a failed one. */
+  public boolean isIdle() {
+    return claimed.isEmpty() && failed.isEmpty();
   }
 
   private void claim() {
@@ -234,8 +224,8 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   private void start(Claim claim) {
     String id = claim.job().id();
     try {
-      ClaimedJob<H> job =
-          new ClaimedJob<>(this, claim, kind.resume(JobProgress.forHandler(claim.job())));
+      ClaimedJob job =
+          new ClaimedJob(this, claim, kind.resume(JobProgress.forHandler(claim.job())));
       claimed.put(id, job);
       schedule(job, Duration.ZERO);
     } catch (RuntimeException e) {
@@ -244,7 +234,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   }
 
   /** Discards a job that has completed or no longer belongs to this server. */
-  void onFinished(ClaimedJob<H> job) {
+  void onFinished(ClaimedJob job) {
     // Remove only this claim: this server may have claimed the same job again.
     claimed.remove(job.id(), job);
     failed.remove(job.id());
@@ -253,9 +243,8 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   }
 
   /** Records that a failed job was released, and schedules a claim after the retry delay. */
-  void onReleased(ClaimedJob<H> job, Status<H> status, Duration retryDelay) {
-    failed.put(
-        job.id(), new Failure<>(status, failures(job.id()) + 1, clock().after(FAILURE_RETENTION)));
+  void onReleased(ClaimedJob job, Duration retryDelay) {
+    failed.put(job.id(), new Failure(failures(job.id()) + 1, clock().after(FAILURE_RETENTION)));
     claimed.remove(job.id(), job);
     job.close();
     schedule(this::wake, retryDelay.plus(Duration.ofMillis(10)));
@@ -285,7 +274,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
   }
 
   private int failures(String id) {
-    Failure<H> before = failed.get(id);
+    Failure before = failed.get(id);
     return before == null ? 0 : before.failures();
   }
 
@@ -300,6 +289,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
    */
   @Override
   public void close() {
+    monitor.unregister(kind);
     if (!Scheduler.closeAll(List.of(scheduler), SHUTDOWN_TIMEOUT)) {
       LOG.warn(
           "A job step in queue {} did not stop within {} s; this server's jobs will "
@@ -309,7 +299,7 @@ public final class JobRunner<H extends JobHandler> implements AutoCloseable {
       return;
     }
     Deadline deadline = Deadline.after(SHUTDOWN_TIMEOUT);
-    for (ClaimedJob<H> job : claimed.values()) {
+    for (ClaimedJob job : claimed.values()) {
       if (!deadline.hasPassed()) {
         job.suspend();
       }

@@ -1,6 +1,10 @@
 package io.stillpoint.migration.admin;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,13 +60,42 @@ public interface Migrations {
       List<String> notes,
       String blocker) {}
 
+  /** What a migration is doing. */
+  enum State implements JobState {
+    /** The first copy runs. */
+    COPYING,
+    /** The keys that changed during the first copy are read again. */
+    CATCHING_UP,
+    /** The copy is complete, and receives each change. */
+    FOLLOWING,
+    /** The copy is compared with its source. */
+    COMPARING,
+    /** An operator has asked to make the copy writable. */
+    FINISHING,
+    /** The copy is writable, and no longer follows the source. */
+    FINISHED,
+    /** The copy has missed changes, and needs {@link Migrations#resynchronize}. */
+    STOPPED,
+    /** The state cannot be read, because the copy's instance is unavailable. */
+    UNAVAILABLE,
+    /** This server's master key has not signed the source. */
+    UNSIGNED;
+
+    @Override
+    public Stage stage() {
+      return switch (this) {
+        case COPYING, CATCHING_UP, COMPARING, FINISHING, UNAVAILABLE -> Stage.RUNNING;
+        case FOLLOWING -> Stage.CONTINUOUS;
+        case STOPPED, UNSIGNED -> Stage.HALTED;
+        case FINISHED -> Stage.COMPLETED;
+      };
+    }
+  }
+
   /**
    * Reports a migration.
    *
    * @param source the source's endpoint and table
-   * @param state {@code COPYING}, {@code CATCHING_UP}, {@code FOLLOWING}, {@code COMPARING}, {@code
-   *     FINISHING} or {@code FINISHED}; {@code STOPPED} after a gap; {@code UNAVAILABLE} if the
-   *     copy's instance is; {@code UNSIGNED} if this server's master key has not signed the source
    * @param progress the items of the latest copy or comparison
    * @param lag the copy has every change that is older than this. Until it has first caught up,
    *     this is its age; once it is finished, zero
@@ -71,23 +104,27 @@ public interface Migrations {
    * @param comparisonTime how long a comparison should take, judging by the last pass over the
    *     source; zero if unknown
    * @param problem why the migration waits, fails or has stopped, or empty
+   * @param problemCode the kind of that problem
    * @param stalled whether its job has made no progress for so long that the health check warns
    * @param notes the outcome of the last attempt to finish
+   * @param actions what an operator can do with the migration now
    */
   record Summary(
       String account,
       String table,
       String instance,
       String source,
-      String state,
+      State state,
       Progress progress,
       Duration lag,
       Optional<Instant> compared,
       long differences,
       Duration comparisonTime,
       String problem,
+      Problem.Code problemCode,
       boolean stalled,
-      List<String> notes) {}
+      List<String> notes,
+      List<JobAction> actions) {}
 
   /** Checks access and features, and estimates the work, without changing anything. */
   List<Plan> plan(Request request);

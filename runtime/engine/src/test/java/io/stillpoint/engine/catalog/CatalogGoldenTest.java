@@ -10,6 +10,7 @@ import static io.stillpoint.engine.codec.Golden.day;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.protocol.json.Json;
 import java.util.List;
 import java.util.Map;

@@ -20,6 +20,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.timeline.History;
 import io.stillpoint.engine.catalog.timeline.Timeline;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.recovery.RecoveryAdmin;
 import io.stillpoint.engine.testing.TestBackend;
@@ -81,6 +82,7 @@ class TimelinesTest {
     final BackendDirectory backends = new BackendDirectory(false, clock);
     final NameRegistry registry;
     final Recovery recovery;
+    final JobMonitor jobs;
     final ControlPlane control;
 
     Server(String dataFolder, Address homeAt, Address extraAt, UpdateMode extraMode) {
@@ -89,7 +91,8 @@ class TimelinesTest {
           NameRegistry.on(
               backends, new SettingsSource(Map.of("home", HOME)), folder.resolve(dataFolder));
       TableDirectory tables = TableDirectory.of(backends, registry, Duration.ofSeconds(5));
-      control = new ControlPlane(backends, registry, tables);
+      jobs = new JobMonitor(registry);
+      control = new ControlPlane(backends, registry, tables, jobs);
       recovery = new RecoveryAdmin(backends, registry, tables);
       TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);
       Map<String, Object> homeProperties = properties(HOME, homeAt, UpdateMode.OVERLAPPING);
@@ -129,6 +132,7 @@ class TimelinesTest {
     @Override
     public void close() {
       control.close();
+      jobs.close();
       backends.close();
       running.remove(this);
     }

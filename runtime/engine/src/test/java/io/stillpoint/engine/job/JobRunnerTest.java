@@ -10,6 +10,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -88,19 +89,23 @@ class JobRunnerTest {
     }
   }
 
-  private JobRunner<CountingHandler> runner(Duration lease, IntConsumer step) {
+  private JobRunner runner(Duration lease, IntConsumer step) {
     return runner(backends, lease, step);
   }
 
-  private JobRunner<CountingHandler> runner(
-      BackendDirectory directory, Duration lease, IntConsumer step) {
+  private JobRunner runner(BackendDirectory directory, Duration lease, IntConsumer step) {
     Scheduler scheduler = new Scheduler(clock, "counting", 2);
     schedulers.add(scheduler);
-    JobKind<CountingHandler> kind =
-        new JobKind<>() {
+    JobKind kind =
+        new JobKind() {
           @Override
           public String queue() {
             return "counting";
+          }
+
+          @Override
+          public JobDescription describe(JobReport report) {
+            return new JobDescription("count", "Counting", Stage.RUNNING);
           }
 
           @Override
@@ -110,7 +115,10 @@ class JobRunnerTest {
                 new AtomicInteger(from.isEmpty() ? 0 : Integer.parseInt(from)), step);
           }
         };
-    return new JobRunner<>(NameRegistry.on(directory, () -> "local"), kind, scheduler, lease);
+    JobMonitor monitor = new JobMonitor(NameRegistry.on(directory, () -> "local"));
+    // These tests read the queue themselves, so the monitor need not poll.
+    monitor.close();
+    return new JobRunner(monitor, kind, scheduler, lease);
   }
 
   private Job job(String id) {
@@ -125,12 +133,12 @@ class JobRunnerTest {
   @Test
   void runsStepsInOrderAndAcceptsResubmission() {
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobRunner<CountingHandler> runner = runner(LEASE, steps::add);
+    JobRunner runner = runner(LEASE, steps::add);
     runner.submit("a", Bytes.EMPTY);
     await("a/1 is done", () -> isDone("a/1"));
     assertEquals(List.of(0, 1, 2, 3, 4), steps);
     assertEquals("done", job("a/1").result().utf8());
-    await("no job is claimed", () -> runner.status().isEmpty());
+    await("no job is claimed", () -> runner.isIdle());
     runner.submit("a", Bytes.EMPTY);
     await("a/2 is done", () -> isDone("a/2"));
   }
@@ -168,7 +176,7 @@ class JobRunnerTest {
   @Test
   void retriesAfterError() {
     AtomicInteger errors = new AtomicInteger();
-    JobRunner<CountingHandler> runner =
+    JobRunner runner =
         runner(
             Duration.ofHours(1),
             step -> {
@@ -183,7 +191,7 @@ class JobRunnerTest {
 
   @Test
   void purgesOldJobsAndReusesTheirIds() {
-    JobRunner<CountingHandler> runner = runner(LEASE, step -> {});
+    JobRunner runner = runner(LEASE, step -> {});
     for (int i = 0; i < 120; i++) {
       runner.submit("job" + i, Bytes.EMPTY);
     }
@@ -204,7 +212,7 @@ class JobRunnerTest {
   /** The control plane resubmits pending jobs on every full pass. */
   @Test
   void coalescesRepeatedSubmissions() {
-    JobRunner<CountingHandler> runner = runner(LEASE, step -> {});
+    JobRunner runner = runner(LEASE, step -> {});
     setHomeStatus("CONNECTING");
     for (int i = 0; i < 100; i++) {
       runner.submit("a", Bytes.EMPTY);
@@ -219,7 +227,7 @@ class JobRunnerTest {
   void addsNoDuplicateAfterPurge() {
     CountDownLatch proceed = new CountDownLatch(1);
     AtomicInteger started = new AtomicInteger();
-    JobRunner<CountingHandler> runner =
+    JobRunner runner =
         runner(
             LEASE,
             step -> {
@@ -244,7 +252,7 @@ class JobRunnerTest {
 
   @Test
   void completesMoreJobsThanConcurrencyLimit() {
-    JobRunner<CountingHandler> runner = runner(LEASE, step -> {});
+    JobRunner runner = runner(LEASE, step -> {});
     for (int i = 0; i < 30; i++) {
       runner.submit("job" + i, Bytes.EMPTY);
     }
@@ -257,7 +265,7 @@ class JobRunnerTest {
   @Test
   void releasesFailedJobAndResumesFromCheckpoint() {
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobRunner<CountingHandler> runner =
+    JobRunner runner =
         runner(
             LEASE,
             step -> {
@@ -269,7 +277,9 @@ class JobRunnerTest {
     runner.submit("a", Bytes.EMPTY);
     await(
         "the failure is reported",
-        () -> runner.status().stream().anyMatch(status -> status.problem().equals("away")));
+        () ->
+            job("a/1") != null
+                && JobProgress.of(job("a/1")).problem().operatorText().equals("away"));
     await("a/1 is done", () -> isDone("a/1"));
     requireEqual(
         "COORD-5/resumes",
@@ -277,7 +287,7 @@ class JobRunnerTest {
         List.of(0, 1, 2, 2, 3, 4),
         steps);
     assertEquals(2, job("a/1").generation());
-    await("no job is claimed", () -> runner.status().isEmpty());
+    await("no job is claimed", () -> runner.isIdle());
   }
 
   /**
@@ -286,7 +296,7 @@ class JobRunnerTest {
   private void assertResumesAfterShutdown(IntConsumer stepWhenStopped, List<Integer> remainingSteps)
       throws Exception {
     CountDownLatch stepping = new CountDownLatch(1);
-    JobRunner<CountingHandler> stopped =
+    JobRunner stopped =
         runner(
             Duration.ofHours(1),
             step -> {
@@ -330,7 +340,7 @@ class JobRunnerTest {
     CountDownLatch stepping = new CountDownLatch(1);
     CountDownLatch proceed = new CountDownLatch(1);
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobRunner<CountingHandler> runner =
+    JobRunner runner =
         runner(
             LEASE,
             step -> {
@@ -373,10 +383,10 @@ class JobRunnerTest {
    * it has dropped the job.
    */
   private void forceTakeover(Breakpoint first, Breakpoint second) {
-    JobRunner<CountingHandler> frozen = runner(Duration.ofMillis(200), first::step);
+    JobRunner frozen = runner(Duration.ofMillis(200), first::step);
     frozen.submit("a", Bytes.EMPTY);
     await(first.reached);
-    JobRunner<CountingHandler> next = runner(LEASE, second::step);
+    JobRunner next = runner(LEASE, second::step);
     await(
         "the second runner has claimed the job",
         () -> {
@@ -384,7 +394,7 @@ class JobRunnerTest {
           return second.reached.getCount() == 0;
         });
     first.proceed.countDown();
-    await("the first runner has dropped the job", () -> frozen.status().isEmpty());
+    await("the first runner has dropped the job", () -> frozen.isIdle());
   }
 
   @Test
@@ -413,7 +423,7 @@ class JobRunnerTest {
   @Tag("COORD-4")
   void detectsTakeoverAfterFailedRelease() {
     List<Integer> steps = new CopyOnWriteArrayList<>();
-    JobRunner<CountingHandler> disconnected =
+    JobRunner disconnected =
         runner(
             Duration.ofMillis(200),
             step -> {
@@ -426,7 +436,7 @@ class JobRunnerTest {
     disconnected.submit("a", Bytes.EMPTY);
     await("the step has failed", () -> steps.size() == 3);
     Breakpoint second = new Breakpoint(2);
-    JobRunner<CountingHandler> next = runner(directory(), LEASE, second::step);
+    JobRunner next = runner(directory(), LEASE, second::step);
     await(
         "the second runner has claimed the job",
         () -> {
@@ -434,7 +444,7 @@ class JobRunnerTest {
           return second.reached.getCount() == 0;
         });
     setHomeStatus("SERVING");
-    await("the first runner has dropped the job", () -> disconnected.status().isEmpty());
+    await("the first runner has dropped the job", () -> disconnected.isIdle());
     requireEqual(
         "COORD-4/failed-release",
         "after a failed release, a runner detects a takeover before its next step",

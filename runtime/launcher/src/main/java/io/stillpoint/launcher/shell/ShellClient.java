@@ -18,7 +18,8 @@ import java.nio.file.Path;
 
 /**
  * Sends commands to a running server and prints their output. A frame is a type byte, a length and
- * a payload; the types are C (command), O (output), E (error output) and X (exit status).
+ * a payload; the types are C (command), O (output), E (error output), P (progress) and X (exit
+ * status).
  */
 public final class ShellClient implements AutoCloseable {
   /**
@@ -27,18 +28,23 @@ public final class ShellClient implements AutoCloseable {
    */
   private static final String TERMINAL = "stillpoint.terminal";
 
+  /** System property that bin/stillpoint sets if standard error is a terminal that can redraw. */
+  private static final String PROGRESS_BAR = "stillpoint.progressBar";
+
   private static final int MAX_FRAME_BYTES = 1 << 24;
 
   private final SocketChannel channel;
   private final DataInputStream in;
   private final OutputStream out;
   private final OutputStream err;
+  private final ProgressDisplay progress;
 
   private ShellClient(SocketChannel channel, OutputStream out, OutputStream err) {
     this.channel = channel;
     this.in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
     this.out = out;
     this.err = err;
+    this.progress = new ProgressDisplay(err, Boolean.getBoolean(PROGRESS_BAR));
   }
 
   /**
@@ -127,7 +133,11 @@ public final class ShellClient implements AutoCloseable {
         throw e;
       }
     }
-    return readResponse();
+    try {
+      return readResponse();
+    } finally {
+      progress.clear();
+    }
   }
 
   private int readResponse() throws IOException {
@@ -144,6 +154,8 @@ public final class ShellClient implements AutoCloseable {
       switch (type) {
         case 'O' -> print(out, payload);
         case 'E' -> print(err, payload);
+        case 'P' ->
+            progress.show(payload[0], new String(payload, 1, length - 1, StandardCharsets.UTF_8));
         case 'X' -> {
           return ByteBuffer.wrap(payload).getInt();
         }
@@ -152,7 +164,8 @@ public final class ShellClient implements AutoCloseable {
     }
   }
 
-  private static void print(OutputStream stream, byte[] text) throws IOException {
+  private void print(OutputStream stream, byte[] text) throws IOException {
+    progress.clear();
     stream.write(text);
     stream.flush();
   }

@@ -21,10 +21,11 @@ import org.slf4j.LoggerFactory;
  * that an {@link InstanceFailure} records.
  */
 public final class ClientMessages {
+  /** Ends a message that leaves out details which only operators may read. */
+  public static final String SEE_LOG = "See the server log.";
+
   private static final Logger LOG = LoggerFactory.getLogger(ClientMessages.class);
   private static final String UNAVAILABLE = " is unavailable or busy.";
-  private static final String SEE_LOG = " See the server log.";
-  private static final String CAUSE = " Cause: ";
 
   /** An outage fails every request in the same way, so each cause is logged once per interval. */
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -49,17 +50,18 @@ public final class ClientMessages {
 
   /** Returns the message for a client, and logs the full message if that differs. */
   public static String of(Throwable failure) {
-    String message = choose(failure);
+    String message = summarize(failure);
     if (message.equals(failure.getMessage())) {
       return message;
     }
     if (isNew(String.valueOf(failure.getMessage()))) {
-      LOG.warn("A client was told \"{}\"{}{}", message, CAUSE, failure.getMessage());
+      LOG.warn("A client was told \"{}\" Cause: {}", message, failure.getMessage());
     }
-    return message + SEE_LOG;
+    return message + " " + SEE_LOG;
   }
 
-  static String choose(Throwable failure) {
+  /** Returns what a client may read about a failure, without logging anything. */
+  public static String summarize(Throwable failure) {
     if (failure instanceof Source source) {
       return source.clientMessage();
     }
@@ -98,20 +100,5 @@ public final class ClientMessages {
       LOGGED.clear();
     }
     return LOGGED.size() < MAX_LOGGED_PER_INTERVAL && LOGGED.add(cause);
-  }
-
-  /**
-   * Joins the client's and the operator's message for a record that both read, such as a job's
-   * status. {@link #withoutCause} returns the client's part.
-   */
-  public static String withCause(Throwable failure, String operatorMessage) {
-    String message = choose(failure);
-    return message.equals(operatorMessage) ? message : message + CAUSE + operatorMessage;
-  }
-
-  /** Returns the part of a stored message that a client may read. */
-  public static String withoutCause(String stored) {
-    int cause = stored.indexOf(CAUSE);
-    return cause < 0 ? stored : stored.substring(0, cause) + SEE_LOG;
   }
 }

@@ -31,7 +31,8 @@ public class ServiceException extends RuntimeException implements ClientMessages
 
   /** Converts a failure to an error, keeping its messages for operators and clients apart. */
   public static ServiceException of(ErrorType type, RuntimeException failure) {
-    return new ServiceException(type, Throwables.message(failure), ClientMessages.choose(failure));
+    return new ServiceException(
+        type, Throwables.message(failure), ClientMessages.summarize(failure));
   }
 
   @Override

@@ -14,11 +14,15 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.JobHandler;
@@ -43,24 +47,45 @@ import org.jspecify.annotations.Nullable;
  * the backfill restarts if the table's data is behind it.
  */
 final class BackfillJobHandler implements JobHandler {
+  /** The result of a job whose index was deleted, or needed no backfill any more. */
+  static final Bytes OBSOLETE = Bytes.utf8("gone");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
 
   private final BackendDirectory backends;
   private final TableDirectory tables;
+  private final TableSizes sizes;
   private final Payload payload;
 
   private final IndexBackfill backfill;
 
   private final Slots.Slot slot;
-  private volatile boolean complete;
-  private volatile boolean awaitingSlot;
+  private boolean complete;
+  private boolean awaitingSlot;
 
-  /** The table's name, or its ID until the name is known. */
-  private volatile String tableName;
+  /** The items before the checkpoint's key. A repeated last page must not look like progress. */
+  private long checkpointedItems;
 
-  /** Identifies the index that a job backfills. */
-  record Payload(String instance, TableId table, int space) {
+  /** The estimated number of items in the table, or 0 until it is known. */
+  private long totalItems;
+
+  /** What operators call the index that a job backfills. */
+  record Names(String account, String table, String index) {
+    private static final Layout<Names> LAYOUT =
+        fields ->
+            new Names(
+                fields.required("account", TEXT, Names::account),
+                fields.required("table", TEXT, Names::table),
+                fields.required("index", TEXT, Names::index));
+  }
+
+  /**
+   * Identifies the index that a job backfills.
+   *
+   * @param names null if an earlier version has queued the job
+   */
+  record Payload(String instance, TableId table, int space, @Nullable Names names) {
     private static final RecordCodec<Payload> CODEC =
         RecordCodec.item(
             "backfill job",
@@ -68,11 +93,17 @@ final class BackfillJobHandler implements JobHandler {
                 new Payload(
                     fields.required("instance", TEXT, Payload::instance),
                     fields.required("table", TABLE_ID, Payload::table),
-                    fields.required("space", INT, Payload::space)));
+                    fields.required("space", INT, Payload::space),
+                    fields.optional("names", FieldType.objectOf(Names.LAYOUT), Payload::names)));
 
     Payload {
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(table, "table");
+    }
+
+    /** Returns the names, or else the table's ID in place of its name. */
+    Names shown() {
+      return names != null ? names : new Names("", table.toString(), "");
     }
 
     Bytes encode() {
@@ -89,7 +120,7 @@ final class BackfillJobHandler implements JobHandler {
    *
    * @param watermark null in a checkpoint of version 0.1, which therefore cannot be validated
    */
-  record Checkpoint(EntryKey from, @Nullable Long watermark) {
+  record Checkpoint(EntryKey from, @Nullable Long watermark, @Nullable Long items) {
     private static final Layout<EntryKey> KEY =
         fields ->
             new EntryKey(
@@ -102,7 +133,8 @@ final class BackfillJobHandler implements JobHandler {
             fields ->
                 new Checkpoint(
                     fields.inline(KEY, Checkpoint::from),
-                    fields.optional("watermark", LONG, Checkpoint::watermark)));
+                    fields.optional("watermark", LONG, Checkpoint::watermark),
+                    fields.optional("items", LONG, Checkpoint::items)));
   }
 
   /**
@@ -111,13 +143,17 @@ final class BackfillJobHandler implements JobHandler {
    * @param progress the value from {@link #checkpoint}, or empty for a new job
    */
   BackfillJobHandler(
-      BackendDirectory backends, TableDirectory tables, Payload payload, Bytes progress) {
+      BackendDirectory backends,
+      TableDirectory tables,
+      TableSizes sizes,
+      Payload payload,
+      Bytes progress) {
 
     this.backends = backends;
     this.tables = tables;
     this.payload = payload;
-    tableName = payload.table().toString();
-    slot = backends.slots().forJob(() -> "backfill of " + status("").table());
+    this.sizes = sizes;
+    slot = backends.slots().forJob(() -> "backfill of " + payload.shown().table());
 
     EntryKey from = null;
     long watermark = 0;
@@ -126,44 +162,48 @@ final class BackfillJobHandler implements JobHandler {
       if (checkpoint.watermark() != null) {
         from = checkpoint.from();
         watermark = checkpoint.watermark();
+        checkpointedItems = Objects.requireNonNullElse(checkpoint.items(), 0L);
       }
     }
     backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
-    backfill.resumeAt(from, watermark);
+    backfill.resumeAt(from, watermark, checkpointedItems);
   }
 
   private Step checkpoint() {
+    if (!complete) {
+      checkpointedItems = backfill.itemsScanned();
+    }
     EntryKey from = backfill.nextKey();
     return new Step.More(
         from == null
             ? Bytes.EMPTY
-            : Checkpoint.CODEC.encode(new Checkpoint(from, backfill.watermark())));
+            : Checkpoint.CODEC.encode(
+                new Checkpoint(from, backfill.watermark(), checkpointedItems)));
   }
 
-  /**
-   * Returns the current progress. Thread-safe.
-   *
-   * @param failure the last failure, or empty
-   */
-  BackfillStatus status(String failure) {
-    String problem =
-        failure.isEmpty() && awaitingSlot ? Slots.waitReason(payload.instance()) : failure;
-    IndexBackfill.Names names = backfill.names();
-    return new BackfillStatus(
-        payload.instance(),
-        names == null ? tableName : names.table(),
-        names == null ? "" : names.index(),
-        backfill.itemsScanned(),
-        !problem.isEmpty() ? "WAITING" : complete ? "ACTIVATING" : "BACKFILLING",
-        problem);
+  /** Returns whether only the activation of the index remains. */
+  boolean isScanComplete() {
+    return complete;
+  }
+
+  @Override
+  public Work work() {
+    return new Work(backfill.itemsScanned(), totalItems);
+  }
+
+  @Override
+  public Problem problem() {
+    return awaitingSlot
+        ? Problem.of(Problem.Code.WAITING_FOR_TURN, Slots.waitReason(payload.instance()))
+        : Problem.NONE;
   }
 
   @Override
   public Step step() {
-    if (!slot.tryAcquire(payload.instance())) {
-      return awaitSlot();
+    awaitingSlot = !slot.tryAcquire(payload.instance());
+    if (awaitingSlot) {
+      return new Step.Queued(Slots.RETRY_DELAY);
     }
-    awaitingSlot = false;
     Bulkhead bulkhead = backends.bulkhead(payload.instance());
     if (!bulkhead.tryEnter()) {
       return new Step.Throttled(THROTTLE_DELAY);
@@ -175,10 +215,13 @@ final class BackfillJobHandler implements JobHandler {
       }
       IndexBackfill.Step step = backfill.step();
       if (step == IndexBackfill.Step.OBSOLETE) {
-        return new Step.Done(Bytes.utf8("gone"));
+        return new Step.Done(OBSOLETE);
       }
       // Activate in a separate step, after the runner has confirmed that it still owns the job.
       complete = step == IndexBackfill.Step.COMPLETE;
+      if (!complete && totalItems == 0) {
+        estimateTotal();
+      }
       return checkpoint();
     } finally {
       bulkhead.exit();
@@ -191,17 +234,16 @@ final class BackfillJobHandler implements JobHandler {
     return backfill.isFollowingWriters() ? List.of() : List.of(payload.instance());
   }
 
-  private Step awaitSlot() {
-    if (!awaitingSlot) {
-      try (Lease<StorageEngine> lease = backends.lease(payload.instance())) {
-        lease
-            .service()
-            .describe(payload.table(), defaultDeadline())
-            .ifPresent(table -> tableName = table.name());
-      }
-      awaitingSlot = true;
+  /** Has the table measured in the background. A later step picks up the result. */
+  private void estimateTotal() {
+    TableInfo table = backfill.table();
+    if (table != null) {
+      totalItems =
+          sizes
+              .of(table, Deadline.after(Duration.ZERO))
+              .map(measured -> measured.items().entries())
+              .orElse(0L);
     }
-    return new Step.Queued(Slots.RETRY_DELAY);
   }
 
   @Override

@@ -2,12 +2,23 @@ package io.stillpoint.engine.table.backfill;
 
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.job.JobDescription;
+import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.table.backfill.BackfillJobHandler.Payload;
 import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.format.table.IndexDefinition;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TimeToLive;
 import java.time.Duration;
 import java.util.List;
 
@@ -18,7 +29,7 @@ import java.util.List;
  * instance's bulkhead like a request, so many backfills can share a few threads. The table
  * definition is authoritative: a job ends if its index no longer needs a backfill. Thread-safe.
  */
-public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoCloseable {
+public final class BackfillJobs implements JobKind, AutoCloseable {
   public static final String QUEUE = "index-build";
 
   /** The job lease, sized to outlast one page on a slow database. */
@@ -27,22 +38,50 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
   private final BackendDirectory backends;
   private final TableDirectory tables;
 
-  private final JobRunner<BackfillJobHandler> runner;
+  private final TableSizes sizes;
+  private final JobMonitor monitor;
+  private final JobRunner runner;
+
+  private enum State implements JobState {
+    BACKFILLING,
+    /** The job waits for a slot, or for its next attempt after a failure. */
+    WAITING
+  }
 
   public BackfillJobs(
-      BackendDirectory backends, TableDirectory tables, NameRegistry registry, Duration lease) {
+      BackendDirectory backends,
+      TableDirectory tables,
+      TableSizes sizes,
+      JobMonitor monitor,
+      Duration lease) {
 
     this.backends = backends;
     this.tables = tables;
 
+    this.sizes = sizes;
+    this.monitor = monitor;
     this.runner =
-        new JobRunner<>(registry, this, new Scheduler(backends.clock(), "index-build", 2), lease);
+        new JobRunner(monitor, this, new Scheduler(backends.clock(), "index-build", 2), lease);
   }
 
   /** Submits a backfill unless one is already queued or running. Does not block. */
-  public void start(String instance, TableId table, int space) {
-    BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload(instance, table, space);
-    runner.submit(jobName(table, space), payload.encode());
+  public void start(String instance, TableDefinition table, IndexDefinition index) {
+    start(instance, table, index.space(), index.name());
+  }
+
+  /** Submits the backfill of a table's expiry index in the same way. */
+  public void start(String instance, TableDefinition table, TimeToLive ttl) {
+    start(instance, table, ttl.space(), "(TTL)");
+  }
+
+  private void start(String instance, TableDefinition table, int space, String index) {
+    Payload payload =
+        new Payload(
+            instance,
+            table.id(),
+            space,
+            new BackfillJobHandler.Names(table.account(), table.name(), index));
+    runner.submit(jobName(table.id(), space), payload.encode());
   }
 
   /** Cancels the backfill of an index that is being deleted. Does not block. */
@@ -55,9 +94,25 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
     runner.wake();
   }
 
-  /** Returns the status of this server's backfills. */
-  public List<BackfillStatus> running() {
-    return runner.status().stream().map(job -> job.handler().status(job.problem())).toList();
+  /** Returns whether this server takes no part in any backfill. */
+  public boolean isIdle() {
+    return runner.isIdle();
+  }
+
+  /** Returns the unfinished backfills of all servers. Blocks, and fails like {@link JobMonitor}. */
+  public List<PollerStatus.Backfill> unfinished() {
+    return monitor.unfinished(QUEUE).stream().map(BackfillJobs::toStatus).toList();
+  }
+
+  private static PollerStatus.Backfill toStatus(JobReport report) {
+    Payload payload = Payload.decode(report.job().payload());
+    return new PollerStatus.Backfill(
+        payload.instance(),
+        payload.shown().table(),
+        payload.shown().index(),
+        report.progress().done(),
+        stateOf(report),
+        report.problem().operatorText());
   }
 
   @Override
@@ -65,16 +120,30 @@ public final class BackfillJobs implements JobKind<BackfillJobHandler>, AutoClos
     return QUEUE;
   }
 
-  /** Returns the table that a job of this queue works on. */
-  public static TableId tableOf(Job job) {
-    return BackfillJobHandler.Payload.decode(job.payload()).table();
+  @Override
+  public JobHandler resume(Job job) {
+    return new BackfillJobHandler(
+        backends, tables, sizes, Payload.decode(job.payload()), job.progress());
   }
 
   @Override
-  public BackfillJobHandler resume(Job job) {
-    BackfillJobHandler.Payload payload = BackfillJobHandler.Payload.decode(job.payload());
+  public JobDescription describe(JobReport report) {
+    Payload payload = Payload.decode(report.job().payload());
+    String title = ("Backfill of index " + payload.shown().index()).strip();
+    return new JobDescription("backfill", title, stateOf(report))
+        .table(payload.shown().account(), payload.shown().table());
+  }
 
-    return new BackfillJobHandler(backends, tables, payload, job.progress());
+  private static JobState stateOf(JobReport report) {
+    if (report.job().result().equals(BackfillJobHandler.OBSOLETE)) {
+      return Stage.CANCELED;
+    }
+    return report.problem().exists() ? State.WAITING : State.BACKFILLING;
+  }
+
+  @Override
+  public String cancelAdvice(Job job) {
+    return "To end it, delete its index or disable TTL.";
   }
 
   /** Releases this server's backfills to other servers. Blocks for a few seconds at most. */

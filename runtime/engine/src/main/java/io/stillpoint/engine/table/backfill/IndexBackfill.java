@@ -23,6 +23,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.item.write.Commits;
@@ -77,11 +78,8 @@ final class IndexBackfill {
   private @Nullable EntryKey nextKey;
   private long watermark;
   private long entriesFound;
-  private volatile @Nullable Names names;
+  private @Nullable TableInfo lastRead;
   private final AtomicLong scanned = new AtomicLong();
-
-  /** The table name and index name, for display. */
-  record Names(String table, String index) {}
 
   /** The result of one step. */
   enum Step {
@@ -108,8 +106,11 @@ final class IndexBackfill {
     this.pageEntries = pageEntries;
   }
 
-  /** Continues from saved values of {@link #nextKey()} and {@link #watermark()}. */
-  void resumeAt(@Nullable EntryKey key, long reached) {
+  /**
+   * Continues from saved values of {@link #nextKey}, {@link #watermark} and {@link #itemsScanned}.
+   */
+  void resumeAt(@Nullable EntryKey key, long reached, long items) {
+    scanned.set(items);
     nextKey = key;
     watermark = reached;
   }
@@ -126,8 +127,7 @@ final class IndexBackfill {
     if (found.value() >= watermark) {
       return Optional.of(found);
     }
-    resumeAt(null, 0);
-    scanned.set(0);
+    resumeAt(null, 0, 0);
     return Optional.empty();
   }
 
@@ -141,9 +141,9 @@ final class IndexBackfill {
     return nextKey;
   }
 
-  /** Returns the table and index names, or null before the first step. Thread-safe. */
-  @Nullable Names names() {
-    return names;
+  /** Returns the table as the last step saw it, or null before the first step. */
+  @Nullable TableInfo table() {
+    return lastRead;
   }
 
   /** Returns the number of items scanned so far. Thread-safe. */
@@ -174,7 +174,7 @@ final class IndexBackfill {
       if (index.isEmpty() && ttl.isEmpty()) {
         return Step.OBSOLETE;
       }
-      names = new Names(definition.name(), index.map(IndexDefinition::name).orElse("(TTL)"));
+      lastRead = new TableInfo(definition, definition.status(), stored.get().revision(), instance);
       UnaryOperator<Entry> derive =
           index.isPresent()
               ? item -> indexEntry(definition, index.get(), item)

@@ -11,6 +11,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
 import io.stillpoint.engine.table.recovery.TimelineMonitor;
@@ -93,11 +94,13 @@ public final class ControlPlane implements AutoCloseable {
   public ControlPlane(
       @Reference BackendDirectory backends,
       @Reference NameRegistry registry,
-      @Reference TableDirectory tables) {
+      @Reference TableDirectory tables,
+      @Reference JobMonitor jobs) {
     this(
         backends,
         registry,
         tables,
+        jobs,
         new TableLifecycle(backends, registry, tables),
         BackfillJobs.LEASE);
   }
@@ -106,6 +109,7 @@ public final class ControlPlane implements AutoCloseable {
       BackendDirectory backends,
       NameRegistry registry,
       TableDirectory tables,
+      JobMonitor jobs,
       TableLifecycle lifecycle,
       Duration lease) {
     this.backends = backends;
@@ -115,13 +119,14 @@ public final class ControlPlane implements AutoCloseable {
     this.workers = new Scheduler(clock, "control-work", WORKER_THREADS);
     this.measurements = new Scheduler(clock, "measure", SIZE_THREADS);
     this.lifecycle = lifecycle;
-    this.backfills = new BackfillJobs(backends, tables, registry, lease);
-    this.expiry = new ExpiryJobs(backends, tables, registry, lease);
+    this.sizes = new TableSizes(backends, measurements);
+    this.backfills = new BackfillJobs(backends, tables, sizes, jobs, lease);
+    this.expiry = new ExpiryJobs(backends, tables, jobs, lease);
     this.transitions =
         new TransitionScheduler(
             backends, tables, backfills, expiry, workers, lifecycle.listeners());
     this.changeLogs = new ChangeLogs(backends, tables);
-    this.sizes = new TableSizes(backends, measurements);
+
     this.restores = new RestoreMonitor(backends, registry, tables);
     this.timelines = new TimelineMonitor(backends, registry.timelines());
     lifecycle.onDeferred(() -> wake("table"));

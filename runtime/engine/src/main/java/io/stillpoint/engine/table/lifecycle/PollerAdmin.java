@@ -37,6 +37,7 @@ public final class PollerAdmin implements Poller {
   @Override
   public PollerStatus status() {
     List<PollerStatus.Operation> operations = List.of();
+    List<PollerStatus.Backfill> builds = List.of();
     String problem = "";
     try {
       operations =
@@ -45,22 +46,12 @@ public final class PollerAdmin implements Poller {
                       .map(this::operation),
                   control.transitions().failing().stream().map(PollerAdmin::operation))
               .toList();
+      builds = control.backfills().unfinished();
     } catch (StorageException | ServiceException e) {
       problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
     }
     ReconcilerStats.Summary stats = control.stats();
-    List<PollerStatus.Backfill> builds =
-        control.backfills().running().stream()
-            .map(
-                job ->
-                    new PollerStatus.Backfill(
-                        job.instance(),
-                        job.table(),
-                        job.index(),
-                        job.items(),
-                        job.state(),
-                        job.problem()))
-            .toList();
+
     List<PollerStatus.Drop> deferred = drops.collect(Deadline.after(TIMEOUT));
     boolean idle =
         !stats.working() && operations.isEmpty() && builds.isEmpty() && deferred.isEmpty();

@@ -102,7 +102,7 @@ public final class TransitionScheduler {
     TimeToLive ttl = definition.setting(TimeToLive.SETTING).orElse(null);
     if (ttl != null && !definition.isMigrating()) {
       if (ttl.backfilling()) {
-        backfills.start(instance, definition.id(), ttl.space());
+        backfills.start(instance, definition, ttl);
       }
       expiry.start(definition, ttl);
     }
@@ -114,7 +114,7 @@ public final class TransitionScheduler {
       schedule(instance, definition.id(), Duration.between(clock.instant(), definition.dueAt()));
     } else {
       for (IndexDefinition index : TableStateTransitions.indexesToBackfill(definition)) {
-        backfills.start(instance, definition.id(), index.space());
+        backfills.start(instance, definition, index);
       }
     }
   }

@@ -70,7 +70,7 @@ public final class SwapAdmin implements Swaps {
     this.settings = settings;
     this.monitor = monitor;
 
-    jobs = new SwapJobs(context, lease);
+    jobs = new SwapJobs(context, monitor, lease);
   }
 
   /** Creates the service outside the OSGi framework, with the given job lease. */

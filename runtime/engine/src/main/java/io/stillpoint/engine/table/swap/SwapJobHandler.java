@@ -1,10 +1,13 @@
 package io.stillpoint.engine.table.swap;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.backend.Slots;
-import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
@@ -17,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +37,6 @@ final class SwapJobHandler implements JobHandler {
   /** Conflicts are normal, but this many in a row are reported as a failure. */
   private static final int MAX_CONFLICTS = 20;
 
-  private static final Step DONE = new Step.Done(Bytes.EMPTY);
-
   private final SwapContext context;
   private final String key;
   private final Runnable onClose;
@@ -45,7 +45,7 @@ final class SwapJobHandler implements JobHandler {
   private volatile String tableName = "";
   private int blockedSteps;
   private int conflicts;
-  private String waitReason = "";
+  private Problem waitReason = Problem.NONE;
   private List<String> yieldsTo = List.of();
 
   /** Only shows the runner that the swap advances. The swap resumes from its record. */
@@ -67,7 +67,8 @@ final class SwapJobHandler implements JobHandler {
   public Step step() {
     yieldsTo = List.of();
     try {
-      Step step = findUnsettled().map(this::advance).orElse(DONE);
+      Step step =
+          context.records().find(key).map(this::advance).orElseGet(() -> done(Stage.CANCELED));
       conflicts = 0;
       return step;
     } catch (StaleRevisionException e) {
@@ -84,7 +85,7 @@ final class SwapJobHandler implements JobHandler {
   }
 
   @Override
-  public String problem() {
+  public Problem problem() {
     return waitReason;
   }
 
@@ -93,11 +94,10 @@ final class SwapJobHandler implements JobHandler {
     return yieldsTo;
   }
 
-  private Optional<SwapRecord> findUnsettled() {
-    return context.records().find(key).filter(record -> !record.state().isSettled());
-  }
-
   private Step advance(SwapRecord record) {
+    if (record.state().isSettled()) {
+      return done(outcomeOf(record));
+    }
     Member member = record.currentMember();
     if (member.phase() == SwapPhase.DONE) {
       return settle(record);
@@ -108,14 +108,15 @@ final class SwapJobHandler implements JobHandler {
     tableName = member.name();
     Action action = mover.nextAction(table);
     if (!TableMover.admit(table, action, slot)) {
+      waitReason = Problem.forOperator(Problem.Code.WAITING_FOR_TURN, table.waitReason);
       return new Step.Queued(Slots.RETRY_DELAY);
     }
     boolean proceeds = mover.advance(table, action);
-    waitReason = table.waitReason;
+    waitReason = Problem.forOperator(Problem.Code.WAITING, table.waitReason);
     if (action == Action.COPY || action == Action.VERIFY) {
       yieldsTo = List.of(table.source().instance(), table.targetInstance);
     }
-    if (waitReason.isEmpty()) {
+    if (!waitReason.exists()) {
       position =
           Bytes.utf8(
               List.of(
@@ -134,6 +135,7 @@ final class SwapJobHandler implements JobHandler {
   }
 
   private Step settle(SwapRecord record) {
+    waitReason = Problem.NONE;
     if (record.state() == State.FINISHING && context.registry().isShared()) {
       // Once the swap has ended, no server may have a route that a restored old copy would accept.
       if (routesExpired == null) {
@@ -149,7 +151,30 @@ final class SwapJobHandler implements JobHandler {
     record
         .members()
         .forEach(member -> context.onStep().accept(new SwapStep.Event(member.name(), step)));
-    return DONE;
+    return done(outcomeOf(settled));
+  }
+
+  /** Returns how the job that has settled a record ended. */
+  private static Stage outcomeOf(SwapRecord settled) {
+    // An aborted swap:back also ends in CUT_OVER, but with its tables PENDING.
+    boolean aborted =
+        settled.state() == State.CUT_OVER
+            ? settled.currentMember().phase() != SwapPhase.DONE
+            : settled.cutovers() == 0;
+    if (!aborted) {
+      return Stage.COMPLETED;
+    }
+    return settled.problem().isEmpty() ? Stage.CANCELED : Stage.FAILED;
+  }
+
+  /** Stores the outcome with the job, because the next command or swap changes the record. */
+  private static Step done(Stage outcome) {
+    return new Step.Done(Bytes.utf8(outcome.name()));
+  }
+
+  /** Returns the outcome of a job that is done. Earlier versions stored none. */
+  static Stage outcomeOf(Job done) {
+    return done.result().isEmpty() ? Stage.COMPLETED : Stage.valueOf(done.result().utf8());
   }
 
   @Override

@@ -3,9 +3,15 @@ package io.stillpoint.engine.table.swap;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.job.JobDescription;
+import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
@@ -20,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * between storing a record and submitting its job, or if the previous job was just completing.
  * Thread-safe.
  */
-public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
+public final class SwapJobs implements JobKind, AutoCloseable {
   public static final String QUEUE = "swap";
 
   /** The job lease, sized to outlast one step on a slow database. */
@@ -35,13 +41,13 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
 
   private final SwapContext context;
   private final Scheduler scheduler;
-  private final JobRunner<SwapJobHandler> runner;
+  private final JobRunner runner;
 
-  public SwapJobs(SwapContext context, Duration lease) {
+  public SwapJobs(SwapContext context, JobMonitor monitor, Duration lease) {
     this.context = context;
 
     scheduler = new Scheduler(context.backends().clock(), "swap", THREADS);
-    runner = new JobRunner<>(context.registry(), this, scheduler, lease);
+    runner = new JobRunner(monitor, this, scheduler, lease);
     scheduler.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
@@ -75,12 +81,46 @@ public final class SwapJobs implements JobKind<SwapJobHandler>, AutoCloseable {
   }
 
   @Override
-  public SwapJobHandler resume(Job job) {
+  public JobHandler resume(Job job) {
     return new SwapJobHandler(context, keyOf(job), job.progress(), this::pollSoon);
   }
 
+  @Override
+  public JobDescription describe(JobReport report) {
+    Job job = report.job();
+    boolean done = job.state() == Job.State.DONE;
+    SwapRecord record = context.records().find(keyOf(job)).orElse(null);
+    if (record == null) {
+      return new JobDescription(
+          "swap", "Swap of " + keyOf(job), done ? SwapJobHandler.outcomeOf(job) : Stage.CANCELED);
+    }
+    SwapRecord.Member member = record.currentMember();
+
+    return new JobDescription(
+            "swap", titleOf(record), done ? SwapJobHandler.outcomeOf(job) : member.phase())
+        .table(record.account(), member.name())
+        .progress(SwapReporter.progressOf(record, member), 0)
+        .problem(Problem.forOperator(Problem.Code.FAILURE, record.problem()))
+        .actions(SwapReporter.actionsOf(record));
+  }
+
+  private static String titleOf(SwapRecord record) {
+    String other = record.currentMember().target();
+    return switch (record.state()) {
+      case MOVING -> "Swap to " + other;
+      case ABORTING -> "Abort of the swap to " + other;
+      case FINISHING -> "Deletion of the old copy on " + other;
+      case CUT_OVER, ENDED -> "Swap";
+    };
+  }
+
+  @Override
+  public String cancelAdvice(Job job) {
+    return "To end a swap, use swap:abort.";
+  }
+
   /** Returns the {@linkplain SwapRecord#key key} of the swap that a job of this queue runs. */
-  public static String keyOf(Job job) {
+  static String keyOf(Job job) {
     return job.payload().utf8();
   }
 

@@ -4,10 +4,12 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
-import io.stillpoint.engine.catalog.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
@@ -16,8 +18,10 @@ import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -36,6 +40,9 @@ final class SwapReporter {
   /** The instances that have failed to locate a table, and are not waited for again. */
   private final Set<String> unavailable = new HashSet<>();
 
+  /** Why each table that was examined needs recovery, if it does. */
+  private final Map<TableId, Optional<String>> losses = new HashMap<>();
+
   SwapReporter(SwapContext context, JobMonitor monitor) {
     this.context = context;
     this.monitor = monitor;
@@ -52,8 +59,7 @@ final class SwapReporter {
     boolean working = !record.state().isSettled();
     Optional<TableRegistration> registration = context.registration(record, member);
     String serving = registration.map(TableRegistration::instance).orElse(member.source());
-    Optional<String> loss =
-        record.state() == State.CUT_OVER ? registration.flatMap(this::findLoss) : Optional.empty();
+    Optional<String> loss = lossOf(record, member);
     boolean moving = record.state() == State.MOVING || record.state() == State.ABORTING;
     return new SwapSummary(
         record.id(),
@@ -61,11 +67,9 @@ final class SwapReporter {
         member.name(),
         serving,
         moving ? member.target() : member.peerOf(serving),
-        record.state().name(),
-        working ? member.phase().name() : "",
-        working && member.phase() != SwapPhase.PENDING
-            ? new Progress(progress.done, progress.total, Duration.ofMillis(progress.millis))
-            : Progress.NONE,
+        stateOf(record),
+        working ? Optional.of(member.phase()) : Optional.empty(),
+        progressOf(record, member),
         record.cutovers(),
         progress.items,
         progress.bytes,
@@ -77,7 +81,48 @@ final class SwapReporter {
         record.changedAt(),
         loss.isPresent(),
         loss.orElseGet(
-            () -> (problem(record) + " " + (working ? overrun(member, progress) : "")).strip()));
+            () -> (problem(record) + " " + (working ? overrun(member, progress) : "")).strip()),
+        needsRecovery(record) ? List.of() : actionsOf(record));
+  }
+
+  private static SwapSummary.State stateOf(SwapRecord record) {
+    return switch (record.state()) {
+      case MOVING -> SwapSummary.State.MOVING;
+      case CUT_OVER -> SwapSummary.State.CUT_OVER;
+      case ABORTING -> SwapSummary.State.ABORTING;
+      case FINISHING -> SwapSummary.State.FINISHING;
+      case ENDED -> SwapSummary.State.ENDED;
+    };
+  }
+
+  /** Returns the actions to offer. Only the shell can finish a swap that is aborting. */
+  static List<JobAction> actionsOf(SwapRecord record) {
+    return switch (record.state()) {
+      case MOVING -> List.of(JobAction.ABORT);
+      case CUT_OVER -> List.of(JobAction.BACK, JobAction.FINISH);
+      case ABORTING, FINISHING, ENDED -> List.of();
+    };
+  }
+
+  /** Returns the progress of a table's current phase. */
+  static Progress progressOf(SwapRecord record, Member member) {
+    if (record.state().isSettled() || member.phase() == SwapPhase.PENDING) {
+      return Progress.NONE;
+    }
+    SwapProgress progress = SwapProgress.of(member);
+    return new Progress(progress.done, progress.total, Duration.ofMillis(progress.millis));
+  }
+
+  private boolean needsRecovery(SwapRecord record) {
+    return record.members().stream().anyMatch(member -> lossOf(record, member).isPresent());
+  }
+
+  private Optional<String> lossOf(SwapRecord record, Member member) {
+    if (record.state() != State.CUT_OVER) {
+      return Optional.empty();
+    }
+    return losses.computeIfAbsent(
+        member.table(), table -> context.registration(record, member).flatMap(this::findLoss));
   }
 
   /** Returns why a table needs recovery, or empty if it does not or its instance cannot tell. */
@@ -108,10 +153,10 @@ final class SwapReporter {
     if (record.state().isSettled()) {
       return known;
     }
-    return monitor.check(SwapJobs.QUEUE).stream()
+    return monitor.unfinished(SwapJobs.QUEUE).stream()
         .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
         .findAny()
-        .map(report -> report.describe(known))
+        .map(report -> report.explain(known))
         .orElse(known);
   }
 

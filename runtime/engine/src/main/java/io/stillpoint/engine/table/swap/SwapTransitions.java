@@ -1,6 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
-import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;

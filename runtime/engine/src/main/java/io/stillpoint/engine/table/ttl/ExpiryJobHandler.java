@@ -2,6 +2,7 @@ package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.catalog.TableDirectory;
@@ -74,8 +75,13 @@ final class ExpiryJobHandler implements JobHandler {
   }
 
   @Override
-  public String problem() {
-    return sweep.problem();
+  public Problem problem() {
+    return Problem.forOperator(Problem.Code.FAILURE, sweep.problem());
+  }
+
+  @Override
+  public Work work() {
+    return new Work(sweep.processed(), 0);
   }
 
   @Override

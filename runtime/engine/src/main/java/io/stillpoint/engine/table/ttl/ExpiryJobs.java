@@ -1,14 +1,17 @@
 package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.api.coordination.Job;
-import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.job.JobDescription;
+import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
@@ -30,7 +33,7 @@ import java.util.concurrent.Executors;
  * <p>The job only keeps servers from duplicating work. It resumes from no checkpoint, and every
  * deletion is conditional, so it is harmless if two servers run it at once. Thread-safe.
  */
-public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseable {
+public final class ExpiryJobs implements JobKind, AutoCloseable {
   public static final String QUEUE = "ttl";
 
   private static final Duration RESTART_DELAY = Duration.ofMinutes(10);
@@ -41,7 +44,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
   private final TableAccess access;
   private final ItemWriter writer;
   private final InstanceScheduler scheduler;
-  private final JobRunner<ExpiryJobHandler> runner;
+  private final JobRunner runner;
 
   /**
    * Runs the blocking steps of deletions. A sweep waits for its deletion, which bounds the threads.
@@ -58,7 +61,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
    * @param lease how long an unresponsive server keeps a job
    */
   public ExpiryJobs(
-      BackendDirectory backends, TableDirectory tables, NameRegistry registry, Duration lease) {
+      BackendDirectory backends, TableDirectory tables, JobMonitor monitor, Duration lease) {
 
     this.backends = backends;
     this.tables = tables;
@@ -66,7 +69,7 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
     this.scheduler = new InstanceScheduler(clock, "ttl");
     this.access = new TableAccess(backends, tables, workers);
     this.writer = new ItemWriter(access, new WriteCommitter(access.workers()));
-    this.runner = new JobRunner<>(registry, this, new Scheduler(clock, "ttl", 2), lease);
+    this.runner = new JobRunner(monitor, this, new Scheduler(clock, "ttl", 2), lease);
   }
 
   /** Submits a table's job unless it is already queued or running. Does not block. */
@@ -88,13 +91,20 @@ public final class ExpiryJobs implements JobKind<ExpiryJobHandler>, AutoCloseabl
     return QUEUE;
   }
 
-  /** Returns the table that a job of this queue works on. */
-  public static TableId tableOf(Job job) {
-    return ExpiryTarget.decode(job.payload()).table();
+  @Override
+  public JobDescription describe(JobReport report) {
+    ExpiryTarget target = ExpiryTarget.decode(report.job().payload());
+    return new JobDescription("ttl", "TTL deletion", Stage.CONTINUOUS)
+        .table(target.account(), target.name());
   }
 
   @Override
-  public ExpiryJobHandler resume(Job job) {
+  public String cancelAdvice(Job job) {
+    return "To end it, disable TTL.";
+  }
+
+  @Override
+  public JobHandler resume(Job job) {
     ExpiryTarget target = ExpiryTarget.decode(job.payload());
     return new ExpiryJobHandler(
         backends,

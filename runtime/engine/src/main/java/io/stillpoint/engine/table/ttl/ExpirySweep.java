@@ -30,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,7 @@ final class ExpirySweep {
   private boolean passFailed;
   private volatile Bytes position;
   private volatile String problem = "";
+  private final AtomicLong processed = new AtomicLong();
   private int idlePasses;
   private long recentFrom;
   private Countdown historyDue;
@@ -104,6 +106,11 @@ final class ExpirySweep {
     return problem;
   }
 
+  /** Returns the number of due entries that this sweep has processed. Thread-safe. */
+  long processed() {
+    return processed.get();
+  }
+
   private void advance() {
     problem = "";
     position = Bytes.utf8(UUID.randomUUID().toString());
@@ -127,6 +134,7 @@ final class ExpirySweep {
     }
     if (!batch.isEmpty()) {
       deletes.run(batch.size(), () -> expire(table.key(), batch, now));
+      processed.addAndGet(batch.size());
       advance();
       Bytes last = batch.get(batch.size() - 1).key().sort();
       remaining.add(new KeyRange.OfPartition(range.partition(), range.sorts().after(last), false));

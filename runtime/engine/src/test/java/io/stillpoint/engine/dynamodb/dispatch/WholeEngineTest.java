@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -40,6 +41,7 @@ class WholeEngineTest {
 
   private Sqlite sqlite;
   private BackendDirectory backends;
+  private JobMonitor jobs;
   private ControlPlane control;
   private EngineService engine;
   private Client client;
@@ -50,7 +52,8 @@ class WholeEngineTest {
     backends = new BackendDirectory();
     NameRegistry registry = NameRegistry.on(backends, () -> "local");
     TableDirectory tables = new TableDirectory(backends, registry);
-    control = new ControlPlane(backends, registry, tables);
+    jobs = new JobMonitor(registry);
+    control = new ControlPlane(backends, registry, tables, jobs);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
     engine =
@@ -84,6 +87,7 @@ class WholeEngineTest {
   void stop() {
     engine.close();
     control.close();
+    jobs.close();
     backends.close();
     sqlite.close();
   }

@@ -16,13 +16,18 @@ class BackfillGoldenTest {
   @Test
   void payload() {
     assertSameBytes(
-        "backfill-job.json", new Payload("left", TABLE_ID, 17), Payload::decode, Payload::encode);
+        "backfill-job.json",
+        new Payload("left", TABLE_ID, 17, null),
+        Payload::decode,
+        Payload::encode);
   }
 
   @Test
   void checkpoint() {
-    assertSameBytes("backfill-checkpoint.json", new Checkpoint(KEY, 6L), Checkpoint.CODEC);
+    assertSameBytes("backfill-checkpoint.json", new Checkpoint(KEY, 6L, null), Checkpoint.CODEC);
     assertReads(
-        "backfill-checkpoint.earlier.json", new Checkpoint(KEY, null), Checkpoint.CODEC::decode);
+        "backfill-checkpoint.earlier.json",
+        new Checkpoint(KEY, null, null),
+        Checkpoint.CODEC::decode);
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.engine.table.backfill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
@@ -14,6 +15,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
@@ -142,8 +144,9 @@ class BackfillJobHandlerTest {
   }
 
   private BackfillJobHandler resume(Bytes progress) {
-    BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload("far", table, INDEX);
-    return new BackfillJobHandler(backends, tables, payload, progress);
+    BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload("far", table, INDEX, null);
+    return new BackfillJobHandler(
+        backends, tables, new TableSizes(backends, task -> {}), payload, progress);
   }
 
   private void finish(BackfillJobHandler handler) {
@@ -173,7 +176,7 @@ class BackfillJobHandlerTest {
   @Test
   void doesNotActivateIndexAfterRestore() throws IOException {
     BackfillJobHandler handler = resume(Bytes.EMPTY);
-    while (!handler.status("").state().equals("ACTIVATING")) {
+    while (!handler.isScanComplete()) {
       assertInstanceOf(JobHandler.Step.More.class, handler.step());
     }
     restoreBackup();
@@ -187,7 +190,10 @@ class BackfillJobHandlerTest {
     start();
     BackfillJobHandler next =
         resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());
+    assertEquals(25, next.work().done());
+    next.step();
+    assertTrue(next.work().done() > 25, "the first page is not read again");
     finish(next);
-    assertEquals(ITEMS - 25, next.status("").items(), "the first page is not read again");
+    assertEquals(ITEMS, next.work().done());
   }
 }

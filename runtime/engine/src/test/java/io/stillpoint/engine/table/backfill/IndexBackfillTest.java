@@ -319,7 +319,7 @@ class IndexBackfillTest {
     private IndexBackfill start(Random threadRandom, IndexDefinition index, EntryKey from) {
       IndexBackfill backfill =
           new IndexBackfill(backends, "local", table, index.space(), 2 + threadRandom.nextInt(4));
-      backfill.resumeAt(from, 0);
+      backfill.resumeAt(from, 0, 0);
       return backfill;
     }
 

@@ -26,7 +26,6 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.index.IndexEntries;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
-import io.stillpoint.engine.table.backfill.BackfillStatus;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.entry.ItemEntry;
@@ -175,7 +174,7 @@ class IndexLifecycleTest {
       assertEquals(2, done.generation());
 
       proceed.countDown();
-      await("the stalled server has dropped the job", () -> states(frozen).isEmpty());
+      await("the stalled server has dropped the job", () -> frozen.control.backfills().isIdle());
       assertEquals(done, job(next));
       assertEquals(revision, open(next).revision());
       assertEquals(20, space(next, Spaces.FIRST_INDEX).size());
@@ -185,7 +184,7 @@ class IndexLifecycleTest {
   }
 
   private static List<String> states(TestEngine engine) {
-    return engine.control.backfills().running().stream().map(BackfillStatus::state).toList();
+    return engine.control.backfills().unfinished().stream().map(job -> job.state().name()).toList();
   }
 
   private Job job(TestEngine engine) {

@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.testing.TestBackend;
@@ -45,6 +46,7 @@ public final class TestEngine implements AutoCloseable {
   public final BackendDirectory backends = new BackendDirectory(false, clock);
   public final NameRegistry registry = NameRegistry.on(backends, () -> "local");
   public final TableDirectory tables = new TableDirectory(backends, registry);
+  public final JobMonitor jobs = new JobMonitor(registry);
   public final ControlPlane control;
   public final TableOperations operations;
 
@@ -72,6 +74,7 @@ public final class TestEngine implements AutoCloseable {
             backends,
             registry,
             tables,
+            jobs,
             new TableLifecycle(backends, registry, tables, StepListeners.of(onStep), takeoverDelay),
             lease);
     operations =
@@ -224,6 +227,7 @@ public final class TestEngine implements AutoCloseable {
   @Override
   public void close() {
     control.close();
+    jobs.close();
     backends.close();
   }
 }

@@ -82,7 +82,7 @@ class CassandraSwapTest {
   /** A swap cuts over only after it has compared every item, index entry and token. */
   private void assertServedBy(String instance) {
     SwapSummary swap = server.awaitSettled("Music");
-    assertEquals("CUT_OVER", swap.state(), swap::toString);
+    assertEquals(SwapSummary.State.CUT_OVER, swap.state(), swap::toString);
     assertEquals(instance, server.servedBy("Music"));
     for (int from = 0; from < nextKey.get(); from += 4) {
       server.assertWritten("Music", from);

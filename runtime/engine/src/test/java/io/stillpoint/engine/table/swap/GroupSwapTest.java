@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;

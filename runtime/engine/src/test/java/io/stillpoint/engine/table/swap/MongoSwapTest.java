@@ -56,7 +56,7 @@ class MongoSwapTest {
       server.createWithItems("Music");
       server.swap("Music", "right");
       SwapSummary swap = server.awaitSettled("Music");
-      assertEquals("CUT_OVER", swap.state(), swap::toString);
+      assertEquals(SwapSummary.State.CUT_OVER, swap.state(), swap::toString);
       assertTrue(outlasted.get(), "a snapshot expired during the copy");
       assertEquals(1, targetsCreated.get(), "the copy did not start again");
       server.assertCopiesEqual("Music", "right", "left");

@@ -93,7 +93,7 @@ class PostgresSwapTest {
       server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
       await("the swap has cut over", () -> server.status("Music").isSettled());
       SwapSummary summary = server.status("Music");
-      assertEquals("CUT_OVER", summary.state(), summary::toString);
+      assertEquals(SwapSummary.State.CUT_OVER, summary.state(), summary::toString);
       assertEquals(STEPS.size(), seenSteps.size(), seenSteps::toString);
       assertEquals(to, server.servedBy("Music"));
       written.forEach(firstKey -> server.assertWritten("Music", firstKey));
@@ -114,7 +114,10 @@ class PostgresSwapTest {
       for (int time = 1; time <= 2; time++) {
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), to, false);
         await("the swap has cut over", () -> server.status("Music").isSettled());
-        assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
+        assertEquals(
+            SwapSummary.State.CUT_OVER,
+            server.status("Music").state(),
+            server.status("Music")::toString);
         assertEquals(to, server.servedBy("Music"));
         server.swaps.back(SwapServer.ACCOUNT, List.of("Music"));
         await("the table is back", () -> server.status("Music").cutovers() == 2);
@@ -138,7 +141,10 @@ class PostgresSwapTest {
     await("the copy is gone", () -> storage.describe(id, defaultDeadline()).isEmpty());
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "shared", false);
     await("the swap has cut over", () -> server.status("Music").isSettled());
-    assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
+    assertEquals(
+        SwapSummary.State.CUT_OVER,
+        server.status("Music").state(),
+        server.status("Music")::toString);
     assertEquals("shared", server.servedBy("Music"));
   }
 
@@ -213,7 +219,10 @@ class PostgresSwapTest {
     TestServer.execute(databases.get(2), "UPDATE stillpoint.tables SET state = 'CREATING'");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "separate", false);
     await("the swap has cut over", () -> server.status("Music").isSettled());
-    assertEquals("CUT_OVER", server.status("Music").state(), server.status("Music")::toString);
+    assertEquals(
+        SwapSummary.State.CUT_OVER,
+        server.status("Music").state(),
+        server.status("Music")::toString);
     assertEquals("separate", server.servedBy("Music"));
     written.forEach(firstKey -> server.assertWritten("Music", firstKey));
   }

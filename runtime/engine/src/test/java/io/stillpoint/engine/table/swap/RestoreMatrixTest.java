@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
@@ -118,7 +119,8 @@ class RestoreMatrixTest {
       await(
           () -> "all is recovered: " + server.recovery.disagreements(), () -> applyRemedy(server));
       assertTrue(acceptsWrites(cluster, "recovered"));
-      if (!server.swaps.list().isEmpty() && server.awaitSettled(TABLE).state().equals("CUT_OVER")) {
+      if (!server.swaps.list().isEmpty()
+          && server.awaitSettled(TABLE).state() == SwapSummary.State.CUT_OVER) {
         server.finish(TABLE);
       }
       assertComplete(cluster.second, test, writes);

@@ -110,7 +110,7 @@ class ScanOrderSwapTest {
     for (String target : List.of("token", "right", "left")) {
       server.swap("Music", target);
       SwapSummary swap = server.awaitSettled("Music");
-      assertEquals("CUT_OVER", swap.state(), "[RT-5/verified] " + swap);
+      assertEquals(SwapSummary.State.CUT_OVER, swap.state(), "[RT-5/verified] " + swap);
       server.assertCopiesEqual("Music", target, swap.otherInstance());
       server.finish("Music");
     }

@@ -109,7 +109,7 @@ class SlotsTest {
             + "[{'AttributeName':'v','KeyType':'HASH'}],'Projection':{'ProjectionType':'ALL'}}}]}");
     await(
         "the backfill says why it waits",
-        () -> server.control.backfills().running().toString().contains("Waiting for a slot"));
+        () -> server.control.backfills().unfinished().toString().contains("Waiting for a slot"));
     assertEquals(List.of("open snapshot"), slots.holders("left"));
     assertEquals(List.of("backfill of Music"), slots.waiters("left"));
     snapshot.close();

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationTargetException;
@@ -141,7 +142,8 @@ class StalledServerTest {
         "the table is on 'left' again",
         () -> {
           var swap = server.status("Music");
-          return swap.state().equals("CUT_OVER") && swap.servingInstance().equals("left");
+          return swap.state() == SwapSummary.State.CUT_OVER
+              && swap.servingInstance().equals("left");
         });
   }
 

@@ -4,7 +4,7 @@ import static io.stillpoint.engine.codec.Golden.KEY;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.codec.Golden;
 import io.stillpoint.engine.job.transfer.Cursor;

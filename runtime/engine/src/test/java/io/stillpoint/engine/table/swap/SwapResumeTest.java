@@ -80,7 +80,7 @@ class SwapResumeTest {
     Deadline deadline = Deadline.after(Duration.ofMinutes(5));
     SwapSummary swap =
         server.swaps.await(SwapServer.ACCOUNT, "Music", status -> !deadline.hasPassed());
-    assertEquals("CUT_OVER", swap.state(), "[RT-5/resumes] " + swap);
+    assertEquals(SwapSummary.State.CUT_OVER, swap.state(), "[RT-5/resumes] " + swap);
   }
 
   /** The repeated pages overwrite items whose old index entries are on the target. */

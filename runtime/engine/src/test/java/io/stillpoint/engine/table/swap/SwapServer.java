@@ -68,7 +68,7 @@ final class SwapServer implements AutoCloseable {
   final ControlPlane control;
   final NameRegistry registry;
 
-  private final JobMonitor monitor;
+  final JobMonitor monitor;
   private final EngineService engine;
   private final Map<String, TestBackend> instances;
 
@@ -103,7 +103,8 @@ final class SwapServer implements AutoCloseable {
             ? NameRegistry.on(backends, () -> home)
             : NameRegistry.on(backends, settings, folder);
     TableDirectory directory = TableDirectory.of(backends, registry, ROUTE_AGE);
-    control = new ControlPlane(backends, registry, directory);
+    monitor = new JobMonitor(registry);
+    control = new ControlPlane(backends, registry, directory, monitor);
     TableOperations operations =
         new TableOperations(backends, registry, directory, control, settings);
     tables = new TableAdmin(registry, directory, operations, control, backends);
@@ -132,7 +133,7 @@ final class SwapServer implements AutoCloseable {
             registry,
             directory,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
-    monitor = new JobMonitor(registry);
+
     swaps = SwapAdmin.of(context, settings, monitor, lease);
     if (folder == null) {
       awaitServing();
@@ -304,7 +305,7 @@ final class SwapServer implements AutoCloseable {
   SwapSummary awaitState(String table, String state) {
     await(
         () -> "the swap of " + table + " is " + state + "; it is " + status(table),
-        () -> status(table).state().equals(state));
+        () -> status(table).state().name().equals(state));
     return status(table);
   }
 

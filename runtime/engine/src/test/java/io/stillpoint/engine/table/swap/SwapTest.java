@@ -117,7 +117,7 @@ class SwapTest {
     runOnceAt(SwapStep.LOADED, "Music", () -> server.writeAll("Music", 10));
     SwapSummary started =
         server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false).get(0);
-    assertEquals("MOVING", started.state());
+    assertEquals(SwapSummary.State.MOVING, started.state());
     SwapSummary summary = server.awaitState("Music", "CUT_OVER");
     assertEquals("right", summary.servingInstance());
     assertEquals("left", summary.otherInstance());
@@ -182,7 +182,7 @@ class SwapTest {
             "[RT-5/durable]");
     String remedy = "in the shell: swap:finish Music --account " + SwapServer.ACCOUNT + " --force";
     assertTrue(refusal.getMessage().endsWith(remedy), refusal.getMessage());
-    assertEquals("CUT_OVER", server.status("Music").state());
+    assertEquals(SwapSummary.State.CUT_OVER, server.status("Music").state());
 
     flushes.clear();
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"), true);
@@ -418,7 +418,7 @@ class SwapTest {
           revive(Spaces.DIRTY, new EntryKey(Bytes.utf8("deleted"), Bytes.EMPTY), Bytes.EMPTY);
         });
     swap("Music");
-    assertEquals("CUT_OVER", server.awaitSettled("Music").state());
+    assertEquals(SwapSummary.State.CUT_OVER, server.awaitSettled("Music").state());
     assertEquals(
         server.dump("left", "Music", Spaces.ITEMS), server.dump("right", "Music", Spaces.ITEMS));
   }
@@ -447,7 +447,7 @@ class SwapTest {
     swap("Music");
     SwapSummary ended = server.awaitSettled("Music");
     // The abort arrived two steps before cutover, so it must have taken effect.
-    assertEquals("ENDED", ended.state(), "[RT-5/abort] " + ended);
+    assertEquals(SwapSummary.State.ENDED, ended.state(), "[RT-5/abort] " + ended);
     assertEquals("left", server.servedBy("Music"));
     assertNull(server.stored("right", "Music"), "the copy is gone");
     assertEquals(Map.of(), server.dump("left", "Music", Spaces.DIRTY));
@@ -496,7 +496,7 @@ class SwapTest {
     server.awaitProblem("Music", "No backend instance 'left'");
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "volatile", true);
     SwapSummary summary = server.awaitSettled("Music");
-    assertEquals("CUT_OVER", summary.state(), "[RT-5/uninstalled] " + summary);
+    assertEquals(SwapSummary.State.CUT_OVER, summary.state(), "[RT-5/uninstalled] " + summary);
     assertEquals(
         "volatile", server.status("Music").servingInstance(), "[RT-5/uninstalled] " + summary);
   }
@@ -677,7 +677,7 @@ class SwapTest {
     server.loseTable("left", "Music");
     server = open();
     SwapSummary summary = server.awaitSettled("Music");
-    assertEquals("CUT_OVER", summary.state(), "[RT-5/lost-source] " + summary);
+    assertEquals(SwapSummary.State.CUT_OVER, summary.state(), "[RT-5/lost-source] " + summary);
     assertEquals("right", summary.servingInstance(), "[RT-5/lost-source] " + summary);
     assertEquals("right", server.servedBy("Music"));
     assertTrue(server.get("Music", 5).contains("'first5'"), "[RT-5/lost-source] a read");
@@ -734,7 +734,7 @@ class SwapTest {
         SwapStep.RELEASED, "Music", () -> server.client.ok("DeleteTable", "{'TableName':'Music'}"));
     server.swaps.finish(SwapServer.ACCOUNT, List.of("Music"));
     SwapSummary ended = server.awaitSettled("Music");
-    assertEquals("ENDED", ended.state(), "[RT-5/deleted] " + ended);
+    assertEquals(SwapSummary.State.ENDED, ended.state(), "[RT-5/deleted] " + ended);
     assertNull(server.stored("left", "Music"), "[RT-5/deleted] the old copy is deleted");
     await(
         "DeleteTable has completed",
@@ -766,7 +766,7 @@ class SwapTest {
         () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
     reinstall("left");
     SwapSummary ended = server.awaitSettled("Music");
-    assertEquals("ENDED", ended.state(), "[RT-5/deleted] " + ended);
+    assertEquals(SwapSummary.State.ENDED, ended.state(), "[RT-5/deleted] " + ended);
     await("the old copy is deleted", () -> server.stored("left", "Music") == null);
   }
 

@@ -3,7 +3,7 @@ package io.stillpoint.engine.table.swap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.engine.catalog.SwapPhase;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.table.swap.SwapTransitions.Action;
 import io.stillpoint.engine.table.swap.SwapTransitions.Goal;
 import io.stillpoint.engine.table.swap.SwapTransitions.Source;

@@ -1,0 +1,67 @@
+package io.stillpoint.console.backup;
+
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ProgressBar;
+import io.stillpoint.console.command.ProgressBar.Unit;
+import io.stillpoint.console.command.ReadOnlyCommand;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Follows a job of any kind. */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@CommandName("job:wait")
+@Command(
+    header = "Shows a job's progress until it ends.",
+    description =
+        "Exits with status 1 if the job fails, is canceled or needs an operator. Also returns once a job only keeps up with its table, as TTL deletion and a following migration do.",
+    footer = "  job:wait 01798178400000-5f3a9c1e")
+public final class JobWait extends ReadOnlyCommand {
+  @Reference volatile Optional<Jobs> jobService;
+
+  @Parameters(paramLabel = "JOB", description = "An ID from job:list.")
+  String id;
+
+  @Mixin OutputFormat output;
+
+  @Override
+  protected String execute() {
+    JobSummary job = require(jobService).await(id, JobWait::showProgress);
+    String text = output.render(job, last -> JobList.format(List.of(last)));
+    return switch (job.stage()) {
+      case COMPLETED, CONTINUOUS -> text;
+      case FAILED, CANCELED, HALTED ->
+          throw CommandException.failedWithOutput(text, notCompleted(job));
+      case QUEUED, RUNNING -> throw CommandException.failed("Stopped waiting; see job:list.");
+    };
+  }
+
+  /** Shows the progress of a job. Returns false if the shell has closed. */
+  static boolean showProgress(JobSummary job) {
+    String activity = job.table() + " " + job.kind() + ", " + Formats.words(job.state().name());
+    return ProgressBar.show(
+        activity, job.progress(), Unit.ITEMS, ProgressBar.sizeNote(job.bytes()) + job.problem());
+  }
+
+  /** Says why a job did not complete. */
+  static String notCompleted(JobSummary job) {
+    String reason =
+        job.problem().isEmpty()
+            ? "It is " + Formats.words(job.state().name()) + "."
+            : job.problem();
+    return "The " + job.kind() + " of '" + job.table() + "' did not complete: " + reason;
+  }
+}

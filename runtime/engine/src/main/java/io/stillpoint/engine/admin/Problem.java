@@ -1,0 +1,60 @@
+package io.stillpoint.engine.admin;
+
+import io.stillpoint.protocol.error.ClientMessages;
+
+/**
+ * Why work waits, fails or has ended badly. Code decides by the {@link #code}; the texts are only
+ * for people. No component is null.
+ *
+ * @param clientText for users of the DynamoDB API; names no host, schema or path of the server
+ * @param operatorText for the shell, the web console and the log
+ */
+public record Problem(Code code, String clientText, String operatorText) {
+  /** The absence of a problem. Its texts are empty. */
+  public static final Problem NONE = new Problem(Code.NONE, "", "");
+
+  /** The kinds of problems. The constant names are stored. */
+  public enum Code {
+    NONE,
+    /** Other jobs hold the resources that the work needs. Nothing is wrong. */
+    WAITING_FOR_TURN,
+    /** The work waits for something other than its turn, such as a table to be created. */
+    WAITING,
+    /** A call has failed. The state of the work says whether it is retried. */
+    FAILURE,
+    /** An operator has canceled the work. */
+    CANCELED,
+    /** An import has created its table without the items that were invalid. */
+    INVALID_ITEMS,
+    /** The work is complete, but the operator should know something about its result. */
+    WARNING
+  }
+
+  /** Creates a problem whose text clients may read. An empty text gives {@link #NONE}. */
+  public static Problem of(Code code, String text) {
+    return text.isEmpty() ? NONE : new Problem(code, text, text);
+  }
+
+  /** Creates a problem whose text only operators may read. An empty text gives {@link #NONE}. */
+  public static Problem forOperator(Code code, String text) {
+    return text.isEmpty() ? NONE : new Problem(code, ClientMessages.SEE_LOG, text);
+  }
+
+  /**
+   * Describes a failure. {@code ClientMessages} decides what clients learn about it.
+   *
+   * @param cause the full reason, which may name hosts and paths
+   */
+  public static Problem ofFailure(Throwable failure, String cause) {
+    String summary = ClientMessages.summarize(failure);
+    return summary.equals(cause)
+        ? of(Code.FAILURE, cause)
+        : new Problem(
+            Code.FAILURE, summary + " " + ClientMessages.SEE_LOG, summary + " Cause: " + cause);
+  }
+
+  /** Returns whether this is not {@link #NONE}. */
+  public boolean exists() {
+    return code != Code.NONE;
+  }
+}

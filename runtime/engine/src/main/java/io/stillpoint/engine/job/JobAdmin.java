@@ -1,0 +1,188 @@
+package io.stillpoint.engine.job;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.admin.MetricSource;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Implements {@link Jobs} for every kind that the {@link JobMonitor} knows, and counts the listed
+ * jobs.
+ */
+@Component(service = {Jobs.class, MetricSource.class})
+public final class JobAdmin implements Jobs, MetricSource {
+  private static final Duration HISTORY = Duration.ofDays(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+
+  /** Keeps text that cannot be an ID away from the metadata store. */
+  private static final Pattern ID = Pattern.compile("[\\w./-]{1,400}");
+
+  private final JobMonitor monitor;
+
+  /** A job in the queue of its kind. */
+  private record Found(JobKind kind, Job job) {}
+
+  @Activate
+  public JobAdmin(@Reference JobMonitor monitor) {
+    this.monitor = monitor;
+  }
+
+  private static <T> T run(Supplier<T> command) {
+    return AdminErrors.translate("job:list", command);
+  }
+
+  @Override
+  public List<JobSummary> list() {
+    return run(
+        () ->
+            monitor.kinds().stream()
+                .flatMap(kind -> list(kind).stream())
+                .sorted(Comparator.comparing(JobSummary::startedAt).thenComparing(JobSummary::id))
+                .toList());
+  }
+
+  private Collection<JobSummary> list(JobKind kind) {
+    Map<String, JobSummary> byId = new HashMap<>();
+    for (JobReport report : monitor.unfinished(kind.queue())) {
+      JobSummary job = summarize(kind, report);
+      byId.put(job.id(), job);
+    }
+    // Read second, so that a job which ends meanwhile is not missed.
+    Instant since = monitor.registry().clock().instant().minus(HISTORY);
+    for (JobDescription ended : kind.history(since)) {
+      JobSummary job = ended.summarize();
+      byId.put(job.id(), job);
+    }
+    return byId.values();
+  }
+
+  /** Summarizes a job even if its kind cannot describe it, so that it never hides the others. */
+  static JobSummary summarize(JobKind kind, JobReport report) {
+    try {
+      return kind.describe(report).summarize(report);
+    } catch (RuntimeException e) {
+      String reason = "Cannot read the state of the job: " + Throwables.message(e);
+      return new JobDescription(kind.queue(), "Job " + report.job().id(), Stage.RUNNING)
+          .problem(Problem.forOperator(Problem.Code.FAILURE, reason))
+          .summarize(report);
+    }
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    List<JobSummary> jobs = list();
+    List<Metric> metrics = new ArrayList<>();
+    jobs.stream()
+        .collect(
+            Collectors.groupingBy(job -> Map.of("kind", job.kind(), "state", job.state().name())))
+        .forEach(
+            (labels, group) ->
+                metrics.add(
+                    new Metric(
+                        "jobs",
+                        "Unfinished jobs and those that ended in the last day",
+                        labels,
+                        group.size())));
+    long waiting = jobs.stream().filter(job -> !job.finished() && !job.problem().isEmpty()).count();
+    metrics.add(
+        new Metric(
+            "jobs_with_problems",
+            "Unfinished jobs that report a problem",
+            Map.of(),
+            (double) waiting));
+    return metrics;
+  }
+
+  @Override
+  public JobSummary await(String id, Predicate<JobSummary> keepWaiting) {
+    Found found = find(id);
+    Deadline nextReport = Deadline.after(REPORT_INTERVAL);
+    while (true) {
+      JobSummary job = read(id, found);
+      if (!job.stage().isInProgress()) {
+        return job;
+      }
+      if (nextReport.hasPassed()) {
+        if (!keepWaiting.test(job)) {
+          return job;
+        }
+        nextReport = Deadline.after(REPORT_INTERVAL);
+      }
+      if (!Wait.pause(POLL_INTERVAL)) {
+        return job;
+      }
+    }
+  }
+
+  @Override
+  public void cancel(String id) {
+    Found found = find(id);
+    JobSummary job = read(id, found);
+    if (!job.finished() && !job.actions().contains(JobAction.CANCEL)) {
+      throw new AdminException(
+          "Job " + id + " was not canceled. " + found.kind().cancelAdvice(found.job()));
+    }
+    if (job.finished() || !run(() -> cancel(found))) {
+      throw new AdminException("Job " + id + " is no longer running; see job:list.");
+    }
+  }
+
+  private boolean cancel(Found found) {
+    try (Lease<CoordinationStore> store = monitor.registry().lease()) {
+      return found.kind().cancel(found.job(), store.service().jobs());
+    }
+  }
+
+  private Found find(String id) {
+    if (ID.matcher(id).matches()) {
+      for (JobKind kind : monitor.kinds()) {
+        Optional<Job> job = run(() -> monitor.find(kind.queueId(id))).map(JobReport::job);
+        if (job.isPresent() && job.get().queue().equals(kind.queue())) {
+          return new Found(kind, job.get());
+        }
+      }
+    }
+    throw notFound(id);
+  }
+
+  /** Reads a job's latest state. Unlike a listing, this fails rather than guess an outcome. */
+  private JobSummary read(String id, Found found) {
+    return run(
+        () -> {
+          JobReport report = monitor.find(found.job().id()).orElseThrow(() -> notFound(id));
+          return found.kind().describe(report).summarize(report);
+        });
+  }
+
+  private static AdminException notFound(String id) {
+    return new AdminException("There is no job '" + id + "'; see job:list.");
+  }
+}

@@ -1,0 +1,45 @@
+package io.stillpoint.engine.job;
+
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.Progress;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * What the runner knows about a job, on whichever server it runs.
+ *
+ * @param job the entry of the queue, with the handler's checkpoint as its progress
+ * @param progress what the handler last {@linkplain JobHandler#work reported}, and its rate
+ * @param startedAt when a server first claimed the job; the current time until that is stored
+ * @param idle for how long this server has seen no progress
+ * @param problem the last failure or obstacle since the job advanced
+ */
+public record JobReport(
+    Job job, Progress progress, Instant startedAt, Duration idle, Problem problem) {
+
+  /** Returns whether the job has made no progress for {@link JobMonitor#STALL_TIME}. */
+  public boolean isStalled() {
+    return idle.compareTo(JobMonitor.STALL_TIME) >= 0;
+  }
+
+  /**
+   * Describes the job's problem and any stall for an operator.
+   *
+   * @param known what the job's own record says, or empty; included in the result
+   */
+  public String explain(String known) {
+    String latest = problem.operatorText();
+    // A handler often reports what its record says, which the operator need not read twice.
+    String cause = known.contains(latest) ? known : (known + " " + latest).strip();
+    if (!isStalled()) {
+      return cause;
+    }
+    return "No progress for %d min. %s"
+        .formatted(
+            idle.toMinutes(),
+            cause.isEmpty()
+                ? "It has reported no error; its last owner is " + job.owner() + "."
+                : cause);
+  }
+}
