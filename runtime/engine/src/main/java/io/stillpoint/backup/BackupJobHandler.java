@@ -9,6 +9,7 @@ import io.stillpoint.backup.JobStatus.State;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
@@ -43,6 +44,7 @@ abstract class BackupJobHandler implements JobHandler {
 
   final BackupContext context;
   private final ExecutorService helpers;
+  private final Throttle throttle;
   private BackupJob job;
   private boolean started;
   private List<String> yieldsTo = List.of();
@@ -55,6 +57,7 @@ abstract class BackupJobHandler implements JobHandler {
     this.context = context;
     this.helpers = helpers;
     this.job = job;
+    throttle = new Throttle(context.backends().clock());
   }
 
   /** Does about {@link #STEP_DURATION} of work. */
@@ -135,6 +138,13 @@ abstract class BackupJobHandler implements JobHandler {
   /** Lets the job rest between its further steps while an instance is busy with requests. */
   final void yieldTo(String instance) {
     yieldsTo = List.of(instance);
+  }
+
+  /** Returns the job's throttle, at the rate of its request or else of the current settings. */
+  final Throttle throttle() {
+    String requested = job.get(BackupJob.Parameter.RATE);
+    return throttle.limitTo(
+        requested == null ? context.stores().settings().rate() : Long.parseLong(requested));
   }
 
   /** Continues after progress that the job's record does not show. */

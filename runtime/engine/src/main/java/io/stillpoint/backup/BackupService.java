@@ -80,13 +80,6 @@ public final class BackupService implements AutoCloseable {
   private final SettingsSource settings;
   private final ItemSources sources;
   private final ContinuousBackups continuous;
-  private final JobSlots writeSlots = new JobSlots(Runtime.getRuntime().maxMemory());
-
-  /** Separate, so that a restore never waits for a slow backup. */
-  private final JobSlots loadSlots = new JobSlots(Runtime.getRuntime().maxMemory());
-
-  private final JobSlots verifySlots = new JobSlots(Runtime.getRuntime().maxMemory());
-
   private final StoreCalls storeCalls;
 
   /** Wakes the requests that wait for their jobs to start, by job ID. */
@@ -164,17 +157,10 @@ public final class BackupService implements AutoCloseable {
     return switch (job.kind()) {
       case BACKUP, EXPORT ->
           new WriteHandler(
-              context,
-              helpers,
-              job,
-              sources,
-              writeSlots,
-              queued.generation(),
-              () -> onStarted(job));
-      case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources, loadSlots);
+              context, helpers, job, sources, queued.generation(), () -> onStarted(job));
+      case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources);
       case DELETE -> new DeleteHandler(context, helpers, job);
-      case VERIFY ->
-          new VerifyHandler(context, helpers, job, continuous, verifySlots, queued.progress());
+      case VERIFY -> new VerifyHandler(context, helpers, job, continuous, queued.progress());
     };
   }
 

@@ -8,7 +8,8 @@ import io.stillpoint.backup.JobStatus.Phase;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.TableIntents;
@@ -37,8 +38,7 @@ final class LoadHandler extends BackupJobHandler {
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(30);
 
   private final ItemSources sources;
-  private final JobSlots slots;
-  private final Slots.Slot instanceSlot;
+  private final JobBudget.Claim claim;
   private final Countdown creationDeadline = context.backends().clock().after(CREATION_TIMEOUT);
   private @Nullable TableData target;
   private @Nullable ItemSource source;
@@ -51,17 +51,14 @@ final class LoadHandler extends BackupJobHandler {
 
   private String warning = "";
 
-  LoadHandler(
-      BackupContext context,
-      ExecutorService helpers,
-      BackupJob job,
-      ItemSources sources,
-      JobSlots slots) {
+  LoadHandler(BackupContext context, ExecutorService helpers, BackupJob job, ItemSources sources) {
     super(context, helpers, job);
     this.sources = sources;
-    this.slots = slots;
-    instanceSlot =
-        context.backends().slots().forJob(() -> job.kind().label() + " of " + job.table().name());
+    claim =
+        context
+            .backends()
+            .budget()
+            .claim(Category.RESTORE, () -> job.kind().label() + " of " + job.table().name());
   }
 
   @Override
@@ -101,13 +98,8 @@ final class LoadHandler extends BackupJobHandler {
       throw new BackupException(
           "Table '" + job().table().name() + "' does not exist. Send the request again.");
     }
-    // Snapshot permits cover at most half of an instance's pool, so loads use at most a quarter.
-    int limit = Math.max(1, context.properties(table.instance()).permits() / 2);
-    if (!slots.tryAcquire(this, table.instance(), limit)) {
-      return waitForTurn("Waiting for another restore or import.");
-    }
-    if (!instanceSlot.tryAcquire(table.instance())) {
-      return waitForTurn(Slots.waitReason(table.instance()));
+    if (!claim.tryAcquire(table.instance())) {
+      return waitForTurn(claim.waitReason());
     }
     context.onStep().accept(BackupStep.TABLE_CREATED);
     source = sources.open(job());
@@ -270,8 +262,7 @@ final class LoadHandler extends BackupJobHandler {
 
   @Override
   public void close() {
-    slots.release(this);
-    instanceSlot.close();
+    claim.close();
     if (source != null) {
       source.close();
     }

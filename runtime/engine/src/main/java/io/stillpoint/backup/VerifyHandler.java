@@ -16,11 +16,12 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.verify.Check;
 import io.stillpoint.backup.verify.TableCheck;
 import io.stillpoint.backup.verify.Verification;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
@@ -36,15 +37,13 @@ final class VerifyHandler extends BackupJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VerifyHandler.class);
 
   private final ContinuousBackups archives;
-  private final JobSlots heap;
-  private final Slots.Slot slot;
+  private final JobBudget.Claim claim;
   private final Verifications results;
   private @Nullable Check check;
   private Verification result;
   private String position = "";
   private long scanOrderSince;
   private long steps;
-  private Countdown nextRead;
 
   /** The fields of the handler that another server needs to continue the job. */
   record Progress(String position, long steps, long scanOrderSince, Verification result) {
@@ -64,14 +63,15 @@ final class VerifyHandler extends BackupJobHandler {
       ExecutorService helpers,
       BackupJob job,
       ContinuousBackups archives,
-      JobSlots heap,
       Bytes checkpoint) {
     super(context, helpers, job);
     this.archives = archives;
-    this.heap = heap;
-    slot = context.backends().slots().forJob(() -> "verification of " + job.table().name());
+    claim =
+        context
+            .backends()
+            .budget()
+            .claim(Category.VERIFICATION, () -> "verification of " + job.table().name());
     results = new Verifications(context.registry());
-    nextRead = context.backends().clock().after(Duration.ZERO);
     result = Verification.start(job.table().id(), false, context.now());
     if (!checkpoint.isEmpty()) {
       Progress saved = Progress.CODEC.decode(checkpoint);
@@ -89,17 +89,16 @@ final class VerifyHandler extends BackupJobHandler {
 
   @Override
   Step advance() {
-    if (!nextRead.hasPassed()) {
-      return new Step.Throttled(nextRead.remaining());
+    Duration delay = throttle().delay();
+    if (!delay.isZero()) {
+      return new Step.Throttled(delay);
     }
     LocatedTable table =
         context
             .locate(job().table())
             .orElseThrow(() -> new BackupException("The table was deleted."));
-    if (!heap.tryAcquire(this, table.instance(), 1)) {
-      return waitForTurn("Waiting for another verification.");
-    } else if (!slot.tryAcquire(table.instance())) {
-      return waitForTurn(Slots.waitReason(table.instance()));
+    if (!claim.tryAcquire(table.instance())) {
+      return waitForTurn(claim.waitReason());
     }
     long total =
         context
@@ -112,7 +111,7 @@ final class VerifyHandler extends BackupJobHandler {
     Check.State state =
         run(open(table.definition(), total), new TableData(context.backends(), table));
     if (state == Check.State.WAITING) {
-      slot.close();
+      claim.releaseSlot();
       return waitFor("Waiting for the recovery archive to catch up.");
     }
     saveProgress(total);
@@ -143,30 +142,29 @@ final class VerifyHandler extends BackupJobHandler {
     result = Verification.start(job().table().id(), archive, context.now());
   }
 
-  /** Works for one step, or until it has read a second's worth of entries. */
+  /** Works for one step, or as far as the rate allows. */
   private Check.State run(Check check, TableData data) {
-    String override = job().get(Parameter.RATE);
-    long limited = override == null ? context.stores().settings().rate() : Long.parseLong(override);
-    long rate = limited == 0 ? Integer.MAX_VALUE : Math.min(limited, Integer.MAX_VALUE);
-    Countdown start = context.backends().clock().after(Duration.ZERO);
+    Throttle throttle = throttle();
     Deadline until = Deadline.after(STEP_DURATION);
-    long before = check.entriesRead();
     Check.State state = Check.State.MORE;
     try {
-      while (state == Check.State.MORE
-          && check.entriesRead() - before < rate
-          && !until.hasPassed()) {
-        state = check.step(data, (int) (rate - (check.entriesRead() - before)), until);
+      while (state == Check.State.MORE && !until.hasPassed()) {
+        int allowance = throttle.allowance(Integer.MAX_VALUE);
+        if (allowance == 0) {
+          break;
+        }
+        long before = check.entriesRead();
+        try {
+          state = check.step(data, allowance, until);
+        } finally {
+          throttle.spend(check.entriesRead() - before);
+        }
         steps += state == Check.State.WAITING ? 0 : 1;
       }
     } catch (StaleRevisionException e) {
       // The next step reads the new definition. A swap's write pause may need a moment to end.
-      Wait.pause(Slots.RETRY_DELAY);
+      Wait.pause(JobBudget.RETRY_DELAY);
     }
-    nextRead =
-        new Countdown(
-            start.clock(),
-            start.nanoTime() + STEP_DURATION.toNanos() * (check.entriesRead() - before) / rate);
     result = check.result();
     position = check.position();
     return state;
@@ -243,8 +241,7 @@ final class VerifyHandler extends BackupJobHandler {
 
   @Override
   public void close() {
-    heap.release(this);
-    slot.close();
+    claim.close();
     closeCheck();
   }
 }

@@ -20,6 +20,9 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.item.write.WriteContributors;
@@ -29,7 +32,6 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.protocol.model.StoredItem;
-import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +39,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +47,8 @@ import org.jspecify.annotations.Nullable;
  * beginning.
  */
 final class WriteHandler extends BackupJobHandler {
-  private static final long MIN_PAUSE_NANOS = 1_000_000;
-
   private final ItemSources sources;
-  private final JobSlots slots;
+  private final JobBudget.Claim claim;
   private final BackupFolder folder;
   private final String attempt;
   private final Runnable onStarted;
@@ -67,13 +66,16 @@ final class WriteHandler extends BackupJobHandler {
       ExecutorService helpers,
       BackupJob job,
       ItemSources sources,
-      JobSlots slots,
       long generation,
       Runnable onStarted) {
     super(context, helpers, job);
     this.onStarted = onStarted;
     this.sources = sources;
-    this.slots = slots;
+    claim =
+        context
+            .backends()
+            .budget()
+            .claim(Category.BACKUP, () -> job.kind().label() + " of " + job.table().name());
     folder = new BackupFolder(context, job);
     attempt = "g" + generation + "-" + UUID.randomUUID();
   }
@@ -95,8 +97,8 @@ final class WriteHandler extends BackupJobHandler {
       writer = prepareWriter();
     }
     if (input == null) {
-      if (!slots.tryAcquire(this)) {
-        return waitForTurn("Waiting for another backup or export.");
+      if (!claim.tryAcquireHeapShare()) {
+        return waitForTurn(claim.waitReason());
       }
       if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
         return repeatedWork();
@@ -105,10 +107,14 @@ final class WriteHandler extends BackupJobHandler {
         long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
         save(status().withActivity(new Activity(Phase.COPYING, context.now(), 0, 0, total)));
       } catch (LimitExceededException e) {
-        slots.release(this);
+        claim.close();
         return waitFor("Waiting for a snapshot permit: " + e.getMessage());
       }
       context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
+    }
+    Duration delay = throttle().delay();
+    if (!delay.isZero()) {
+      return new Step.Throttled(delay);
     }
     boolean more = copy(Objects.requireNonNull(input), writer);
     JobStatus next = status().withActivity(status().activity().at(items, bytes));
@@ -225,27 +231,21 @@ final class WriteHandler extends BackupJobHandler {
     return source.estimatedItems();
   }
 
-  /** Copies items for one step, evenly spaced if the rate is limited. Returns false at the end. */
+  /** Copies items for one step, or as far as the rate allows. Returns false at the end. */
   private boolean copy(Supplier<StoredItem> input, DataFileWriter writer) {
-    String override = job().get(Parameter.RATE);
-    long rate = override == null ? context.stores().settings().rate() : Long.parseLong(override);
-    long nanosPerItem = rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / rate;
-    long start = System.nanoTime();
-    long elapsed = 0;
-    for (long count = 1;
-        elapsed < STEP_DURATION.toNanos() && !Thread.currentThread().isInterrupted();
-        count++) {
+    Throttle throttle = throttle();
+    Deadline until = Deadline.after(STEP_DURATION);
+    while (!until.hasPassed()
+        && !Thread.currentThread().isInterrupted()
+        && throttle.allowance(1) > 0) {
       StoredItem item = input.get();
       if (item == null) {
         return false;
       }
       writer.add(item);
+      throttle.spend(1);
       items++;
       bytes += item.size();
-      if (count * nanosPerItem - elapsed > MIN_PAUSE_NANOS) {
-        Wait.pause(Duration.ofNanos(count * nanosPerItem - elapsed));
-      }
-      elapsed = System.nanoTime() - start;
     }
     return true;
   }
@@ -272,7 +272,7 @@ final class WriteHandler extends BackupJobHandler {
 
   @Override
   public void close() {
-    slots.release(this);
+    claim.close();
     closeInput.run();
     // The runner retains the handler of a failed attempt, so drop the buffers.
     writer = null;

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.job.transfer.EntryLoader;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.KeySchema;
@@ -33,10 +34,7 @@ final class ItemTransfer {
   private final KeySchema schema;
   private final BatchSizer loads;
 
-  /** The items that the rate allows to be read now, which are at most those of one second. */
-  private double allowance;
-
-  private long allowanceNanos;
+  private final Throttle throttle;
 
   /** Adapts to the size of the items, to keep a response small. */
   private volatile int keysPerRead = 10;
@@ -50,31 +48,25 @@ final class ItemTransfer {
     this.copy = copy;
     schema = copy.copy().definition().key();
     loads = copy.batchSizer("load migrated", MAX_ITEMS_PER_SCAN);
-    allowanceNanos = context.backends().clock().nanoTime();
+    throttle = new Throttle(context.backends().clock()).limitTo(source.migration().rate());
   }
 
   /**
    * Returns how many items, up to a limit, the rate allows now. Pass those read to {@link #spend}.
    */
-  synchronized int allowed(int limit) {
-    long rate = source.migration().rate();
-    long now = context.backends().clock().nanoTime();
-    allowance = Math.min((double) rate, allowance + (now - allowanceNanos) / 1e9 * rate);
-    allowanceNanos = now;
-    return rate == 0
-        ? limit
-        : allowance <= 0 ? 0 : (int) Math.min(limit, 1 + rate / (2 * SourceTable.SEGMENTS));
+  int allowed(int limit) {
+    return throttle.allowance(limit);
   }
 
-  synchronized void spend(int items) {
-    allowance -= items;
+  void spend(int items) {
+    throttle.spend(items);
   }
 
   /** Continues the scan of all segments, and returns whether it is complete. */
   boolean scan(
       ScanProgress progress, Deadline until, Consumer<Map<EntryKey, @Nullable Entry>> onPage) {
     MigrationContext.inParallel(
-        context.pages(),
+        context.backends().budget().helpers(),
         progress.openSegments(),
         first -> {
           ScanProgress.Segment segment = first;
@@ -116,7 +108,7 @@ final class ItemTransfer {
       batches.add(keys.subList(from, Math.min(keys.size(), from + size)));
     }
     MigrationContext.inParallel(
-        context.pages(),
+        context.backends().budget().helpers(),
         batches,
         batch -> source.get(schema, batch, onBatch.andThen(this::adaptKeysPerRead)));
   }

@@ -26,7 +26,6 @@ import java.util.function.Consumer;
  * The services that migrations use.
  *
  * @param polls runs the calls to shards
- * @param pages runs the reads of items. Its size limits the memory that they take
  */
 record MigrationContext(
     BackendDirectory backends,
@@ -35,8 +34,7 @@ record MigrationContext(
     TableOperations operations,
     DynamoDbTransport transport,
     RecordSigner signer,
-    Executor polls,
-    Executor pages) {
+    Executor polls) {
 
   Instant now() {
     return backends.clock().instant();

@@ -48,14 +48,12 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MigrationJobs.class);
   private static final int STEP_THREADS = 16;
   private static final int POLL_THREADS = 32;
-  private static final long HEAP_BYTES_PER_PAGE = 32L << 20;
   private static final int MAX_JOBS = 10_000;
 
   final MigrationContext context;
   final MigrationReporter reporter;
   private final Scheduler steps;
   private final Scheduler polls;
-  private final Scheduler pages;
   private final JobRunner runner;
   private final Consumer<String> instanceListener;
 
@@ -90,17 +88,9 @@ final class MigrationJobs implements JobKind, AutoCloseable {
       RecordSigner signer,
       JobMonitor monitor,
       Duration lease) {
-    long affordablePages = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_PAGE;
     steps = Scheduler.elastic(backends.clock(), "migration", STEP_THREADS);
     polls = Scheduler.elastic(backends.clock(), "migration-poll", POLL_THREADS);
-    pages =
-        Scheduler.elastic(
-            backends.clock(),
-            "migration-page",
-            (int) Math.max(2, Math.min(POLL_THREADS, affordablePages)));
-    context =
-        new MigrationContext(
-            backends, tables, control, operations, transport, signer, polls, pages);
+    context = new MigrationContext(backends, tables, control, operations, transport, signer, polls);
     reporter = new MigrationReporter(context);
     runner = new JobRunner(monitor, this, steps, lease);
     signer.register(QUEUE, this::sources);
@@ -188,6 +178,6 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   public void close() {
     context.backends().services().removeListener(instanceListener);
     runner.close();
-    Scheduler.closeAll(List.of(polls, pages));
+    polls.close();
   }
 }

@@ -5,7 +5,8 @@ import io.stillpoint.backup.BatchLoader;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
@@ -49,7 +50,7 @@ final class MigrationWorker implements AutoCloseable {
   private final TableData copy;
   private final TableDefinition table;
   private final SourceTable source;
-  private final Slots.Slot slot;
+  private final JobBudget.Claim claim;
   private boolean awaitsSlot;
   private final StreamFollower stream;
   private final ItemTransfer transfer;
@@ -69,7 +70,8 @@ final class MigrationWorker implements AutoCloseable {
     table = copy.copy().definition();
     source =
         new SourceTable(context.transport(), table.setting(TableMigration.SETTING).orElseThrow());
-    slot = context.backends().slots().forJob(() -> "migration of " + table.name());
+    claim =
+        context.backends().budget().claim(Category.TRANSFER, () -> "migration of " + table.name());
     stream = new StreamFollower(context, source, checkpoint);
     transfer = new ItemTransfer(context, source, copy);
     changes = new ChangedKeys(copy, transfer, checkpoint);
@@ -171,14 +173,14 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   private boolean acquireSlot() {
-    awaitsSlot = !slot.tryAcquire(copy.copy().instance());
+    awaitsSlot = !claim.tryAcquire(copy.copy().instance());
     return !awaitsSlot;
   }
 
   /** Returns what held up the last step. */
   Problem problem() {
     return awaitsSlot
-        ? Problem.of(Problem.Code.WAITING_FOR_TURN, Slots.waitReason(copy.copy().instance()))
+        ? Problem.of(Problem.Code.WAITING_FOR_TURN, JobBudget.waitReason(copy.copy().instance()))
         : Problem.forOperator(Problem.Code.FAILURE, checkpoint.messages().problem());
   }
 
@@ -203,7 +205,8 @@ final class MigrationWorker implements AutoCloseable {
         export = new SourceCursor(new ExportFolder(source.migration().export()).open(table), from);
       }
       if (export.seek(until)) {
-        new BatchLoader(copy, resumed, context.pages(), from).load(export, until, () -> {});
+        new BatchLoader(copy, resumed, context.backends().budget().helpers(), from)
+            .load(export, until, () -> {});
         checkpoint.advanceExport(export.checkpoint());
       }
       return export.isExhausted();
@@ -274,7 +277,7 @@ final class MigrationWorker implements AutoCloseable {
   /** Releases what a scan holds. Another step may follow. */
   @Override
   public void close() {
-    slot.close();
+    claim.close();
     comparison = null;
     if (export != null) {
       export.close();

@@ -14,7 +14,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.monitor.BackupMonitor;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
@@ -114,8 +114,11 @@ class BackupJobTest extends BackupFixture {
   @Tag("SNAP-8")
   void restoreAndOnlineCopyNeedSlots() {
     String id = server.backUp();
-    Slots slots = server.engine.backends.slots();
-    List<Slots.Slot> held = Stream.generate(() -> slots.forJob(() -> "test")).limit(4).toList();
+    JobBudget budget = server.engine.backends.budget();
+    List<JobBudget.Claim> held =
+        Stream.generate(() -> budget.claim(JobBudget.Category.TRANSFER, () -> "test"))
+            .limit(4)
+            .toList();
     held.forEach(slot -> slot.tryAcquire("local"));
     pauseAt(BackupStep.BATCH_LOADED);
     String restore = server.backups.restore(id, "Copy", null);

@@ -170,7 +170,7 @@ class VerifyTest extends VerifyFixture {
           long done = server.service.jobs().find(id).orElseThrow().status().activity().items();
           return done < items.getAndSet(done);
         });
-    assertEquals(List.of("verification of Far"), server.engine.backends.slots().holders("far"));
+    assertEquals(List.of("verification of Far"), server.engine.backends.budget().holders("far"));
     assertTrue(
         server
             .service

@@ -347,7 +347,7 @@ class MigrationTest {
             "BatchExecuteStatement",
             "{'Statements':[{'Statement':'DELETE FROM Orders WHERE k = 1'}]}"));
     assertEquals(0, compare().differences(), "[BKP-10/ttl]");
-    assertEquals(List.of(), target.engine.backends.slots().holders("local"));
+    assertEquals(List.of(), target.engine.backends.budget().holders("local"));
 
     assertEquals(Migrations.State.FINISHED, finish().state());
 
@@ -562,7 +562,7 @@ class MigrationTest {
     start(10);
     until("part is copied", () -> status().progress().done() > 0);
     proxy.edit = answer -> "down";
-    until("no slot is held", () -> target.engine.backends.slots().holders("local").isEmpty());
+    until("no slot is held", () -> target.engine.backends.budget().holders("local").isEmpty());
     assertEquals(Migrations.State.COPYING, status().state());
     proxy.edit = answer -> answer;
     awaitEqual();
@@ -620,7 +620,7 @@ class MigrationTest {
     assertEquals(List.of(), target.migrations.list());
     start(0);
     awaitEqual();
-    until("no slot is held", () -> target.engine.backends.slots().holders("local").isEmpty());
+    until("no slot is held", () -> target.engine.backends.budget().holders("local").isEmpty());
   }
 
   @Test

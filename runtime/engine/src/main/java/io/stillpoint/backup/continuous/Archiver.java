@@ -7,6 +7,7 @@ import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.TablePoller;
@@ -48,7 +49,7 @@ final class Archiver implements TablePoller.Task {
 
   private @Nullable Expectation lastSeen;
   private @Nullable Countdown takeover;
-  private Countdown nextCopy;
+  private final Throttle baseCopy;
 
   private record Observation(
       TableDefinition table,
@@ -59,7 +60,7 @@ final class Archiver implements TablePoller.Task {
   Archiver(ArchiverContext context, TableDefinition table) {
     this.context = context;
     this.table = table;
-    this.nextCopy = context.clock().after(Duration.ZERO);
+    this.baseCopy = new Throttle(context.clock());
   }
 
   /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
@@ -209,7 +210,9 @@ final class Archiver implements TablePoller.Task {
       return INTERVAL;
     }
     int rate = context.stores().settings().rate();
-    int maxItems = rate == 0 ? Integer.MAX_VALUE : nextCopy.hasPassed() ? rate : 0;
+    // Each pass writes a file, so it copies a whole second's worth of items, or none.
+    int itemsPerPass = rate == 0 ? Integer.MAX_VALUE : rate;
+    int maxItems = baseCopy.limitTo(rate).delay().isZero() ? itemsPerPass : 0;
     ArchivePass pass = new ArchivePass(context.logs(), store, pages, state, checkpoint.nextChunk());
     ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
     if (!commit(checkpoint, pass.nextChunk(), next)) {
@@ -218,13 +221,11 @@ final class Archiver implements TablePoller.Task {
     continued = next.archive().id();
     next.archive().publish(store);
     published = next.archive();
-    if (rate > 0 && maxItems > 0) {
-      nextCopy = context.clock().after(Duration.ofSeconds(pass.copiedItems()).dividedBy(rate));
-    }
+    baseCopy.spend(pass.copiedItems());
     if (!pass.isCaughtUp()) {
       return Duration.ZERO;
     }
-    return state.archive().newest().isCopying() ? nextCopy.remaining() : INTERVAL;
+    return state.archive().newest().isCopying() ? baseCopy.delay() : INTERVAL;
   }
 
   private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {

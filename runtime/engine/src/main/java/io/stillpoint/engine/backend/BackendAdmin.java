@@ -79,7 +79,7 @@ public final class BackendAdmin implements Backends {
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot read the limits of '{}'", instance, e);
     }
-    List<String> holders = directory.slots().holders(instance);
+    List<String> holders = directory.budget().holders(instance);
     int freeSlots = Math.max(0, properties.slots() - holders.size());
     return new BackendDetails(
         summary(state),
@@ -96,7 +96,7 @@ public final class BackendAdmin implements Backends {
         properties.slots(),
         limits == null ? OptionalLong.empty() : OptionalLong.of(freeSlots),
         holders,
-        directory.slots().waiters(instance),
+        directory.budget().waiters(instance),
         properties.controlPlaneDelay(),
         gauges);
   }

@@ -33,7 +33,7 @@ public final class BackendDirectory {
   private final InstanceAdmission admission;
   private final RequestSuspensions suspensions;
   private final BatchSizers batchSizers = new BatchSizers();
-  private final Slots slots = new Slots(this);
+  private final JobBudget budget;
 
   /** Creates a directory whose instances serve only after {@link InstanceAdmission}. */
   @Activate
@@ -51,6 +51,7 @@ public final class BackendDirectory {
     services = new BackendServices(skipAdmission);
     admission = new InstanceAdmission(services);
     suspensions = new RequestSuspensions(services);
+    budget = new JobBudget(this, Runtime.getRuntime().maxMemory());
   }
 
   /** Returns the clock of the engine that this directory belongs to. */
@@ -70,8 +71,8 @@ public final class BackendDirectory {
     return batchSizers;
   }
 
-  public Slots slots() {
-    return slots;
+  public JobBudget budget() {
+    return budget;
   }
 
   public RequestSuspensions suspensions() {
@@ -240,5 +241,6 @@ public final class BackendDirectory {
   public void close() {
     suspensions.closeAll();
     services.close();
+    budget.close();
   }
 }

@@ -9,6 +9,7 @@ import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.time.Countdown;
@@ -48,9 +49,6 @@ public final class JobRunner implements AutoCloseable {
   private static final Backoff BACKOFF = new Backoff(RETRY_DELAY, POLL_INTERVAL);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration FAILURE_RETENTION = Duration.ofMinutes(1);
-
-  /** Maximum number of jobs that a server runs at once, not counting blocked jobs. */
-  private static final int MAX_ACTIVE_JOBS = 8;
 
   /** Time limit for each half of shutdown: awaiting running steps, then releasing jobs. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
@@ -218,7 +216,8 @@ public final class JobRunner implements AutoCloseable {
   }
 
   private boolean hasCapacity() {
-    return claimed.values().stream().filter(job -> !job.isBlocked()).count() < MAX_ACTIVE_JOBS;
+    return claimed.values().stream().filter(job -> !job.isBlocked()).count()
+        < JobBudget.MAX_ACTIVE_JOBS;
   }
 
   private void start(Claim claim) {
@@ -261,11 +260,7 @@ public final class JobRunner implements AutoCloseable {
 
   /** Returns how long a job yields to requests after a step. Its lease outlasts that. */
   Duration restAfter(Duration work, JobHandler handler) {
-    Duration rest =
-        handler.yieldsTo().stream()
-            .map(instance -> registry.backends().bulkhead(instance).restAfter(work))
-            .max(Duration::compareTo)
-            .orElse(Duration.ZERO);
+    Duration rest = registry.backends().budget().restAfter(work, handler.yieldsTo());
     return Collections.min(List.of(rest, lease.dividedBy(10)));
   }
 

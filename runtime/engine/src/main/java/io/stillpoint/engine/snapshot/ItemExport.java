@@ -2,6 +2,7 @@ package io.stillpoint.engine.snapshot;
 
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.BufferedOutputStream;
@@ -16,7 +17,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -34,13 +37,13 @@ public final class ItemExport {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Keeps a throttled export responsive to cancellation. */
-  private static final long MAX_SLEEP_MILLIS = 100;
+  private static final Duration MAX_SLEEP = Duration.ofMillis(100);
 
   private final OpenSnapshot snapshot;
 
   private final Path file;
 
-  private final long itemsPerSecond;
+  private final Throttle throttle;
   private final LongPredicate progress;
   private long bytes;
   private long lastReportNanos;
@@ -49,13 +52,13 @@ public final class ItemExport {
    * Prepares an export.
    *
    * @param file the target, which must not exist; null to discard the output
-   * @param itemsPerSecond the rate limit, or 0 for none
+   * @param throttle limits the items per second
    * @param progress receives the bytes written about once a second; returns false to cancel
    */
-  public ItemExport(OpenSnapshot snapshot, Path file, long itemsPerSecond, LongPredicate progress) {
+  public ItemExport(OpenSnapshot snapshot, Path file, Throttle throttle, LongPredicate progress) {
     this.snapshot = snapshot;
     this.file = file;
-    this.itemsPerSecond = itemsPerSecond;
+    this.throttle = throttle;
     this.progress = progress;
   }
 
@@ -106,7 +109,7 @@ public final class ItemExport {
       out.write(json.array(), json.arrayOffset() + json.position(), json.remaining());
       out.write(LINE_SUFFIX);
       bytes += LINE_PREFIX.length + json.remaining() + LINE_SUFFIX.length;
-      throttle();
+      keepRate();
       reportProgress();
     }
   }
@@ -120,19 +123,14 @@ public final class ItemExport {
     }
   }
 
-  /** Sleeps until the average rate has fallen to the limit. */
-  private void throttle() {
-    if (itemsPerSecond == 0) {
-      return;
-    }
-    long dueMillis = snapshot.items() * 1000 / itemsPerSecond;
-    long aheadMillis = dueMillis - snapshot.age().toMillis();
-    while (aheadMillis > 0) {
-      if (!Wait.pause(Duration.ofMillis(Math.min(aheadMillis, MAX_SLEEP_MILLIS)))) {
+  /** Sleeps until the rate allows for one more item. */
+  private void keepRate() {
+    while (throttle.allowance(1) == 0) {
+      if (!Wait.pause(Collections.min(List.of(throttle.delay(), MAX_SLEEP)))) {
         throw new CancellationException();
       }
       reportProgress();
-      aheadMillis = dueMillis - snapshot.age().toMillis();
     }
+    throttle.spend(1);
   }
 }

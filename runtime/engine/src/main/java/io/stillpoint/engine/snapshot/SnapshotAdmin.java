@@ -16,10 +16,12 @@ import io.stillpoint.engine.admin.SnapshotCapacity;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.MissingServiceException;
-import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.backend.SnapshotDirectory;
+import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.io.IOException;
@@ -144,7 +146,13 @@ public final class SnapshotAdmin implements Snapshots {
     try (OpenSnapshot snapshot = open(request)) {
       LongPredicate onProgress = bytes -> progress.test(summary(snapshot, bytes));
       return summary(
-          snapshot, new ItemExport(snapshot, file, request.itemsPerSecond(), onProgress).run());
+          snapshot,
+          new ItemExport(
+                  snapshot,
+                  file,
+                  new Throttle(backends.clock()).limitTo(request.itemsPerSecond()),
+                  onProgress)
+              .run());
     } catch (TableNotFoundException e) {
       throw AdminException.tableNotFound(request.account(), table);
     } catch (CancellationException e) {
@@ -172,12 +180,13 @@ public final class SnapshotAdmin implements Snapshots {
 
   private long runCopy(String instance, Path file, LongConsumer progress) {
     requireNewFile(file);
-    try (Slots.Slot slot = backends.slots().forCopy("online copy to " + file)) {
+    try (JobBudget.Claim claim =
+        backends.budget().claim(Category.ONLINE_COPY, () -> "online copy to " + file)) {
       OnlineCopy copy = directory.copies(instance);
-      if (!slot.tryAcquire(instance)) {
+      if (!claim.tryAcquire(instance)) {
         throw new LimitExceededException(
             "No slot is free. The holders are: "
-                + String.join(", ", backends.slots().holders(instance))
+                + String.join(", ", backends.budget().holders(instance))
                 + ". Try again when one has finished.");
       }
       return copy.copyTo(file, progress);

@@ -3,8 +3,8 @@ package io.stillpoint.engine.dynamodb.quota;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
-import io.github.bucket4j.TimeMeter;
 import io.github.bucket4j.TokensInheritanceStrategy;
+import io.stillpoint.engine.time.BucketClock;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.util.List;
@@ -61,21 +61,9 @@ final class RateLimit {
     computeShare(others);
     bucket =
         Bucket.builder()
-            .withCustomTimePrecision(new Time(clock))
+            .withCustomTimePrecision(new BucketClock(clock))
             .addLimit(bandwidth(lowestFill(others)))
             .build();
-  }
-
-  private record Time(EngineClock clock) implements TimeMeter {
-    @Override
-    public long currentTimeNanos() {
-      return clock.nanoTime();
-    }
-
-    @Override
-    public boolean isWallClockBased() {
-      return false;
-    }
   }
 
   /** Follows a change of the table or the settings. */

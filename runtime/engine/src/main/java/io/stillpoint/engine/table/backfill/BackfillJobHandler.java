@@ -17,8 +17,9 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.backend.Slots;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableSizes;
@@ -60,7 +61,7 @@ final class BackfillJobHandler implements JobHandler {
 
   private final IndexBackfill backfill;
 
-  private final Slots.Slot slot;
+  private final JobBudget.Claim claim;
   private boolean complete;
   private boolean awaitingSlot;
 
@@ -153,7 +154,8 @@ final class BackfillJobHandler implements JobHandler {
     this.tables = tables;
     this.payload = payload;
     this.sizes = sizes;
-    slot = backends.slots().forJob(() -> "backfill of " + payload.shown().table());
+    claim =
+        backends.budget().claim(Category.TRANSFER, () -> "backfill of " + payload.shown().table());
 
     EntryKey from = null;
     long watermark = 0;
@@ -194,15 +196,15 @@ final class BackfillJobHandler implements JobHandler {
   @Override
   public Problem problem() {
     return awaitingSlot
-        ? Problem.of(Problem.Code.WAITING_FOR_TURN, Slots.waitReason(payload.instance()))
+        ? Problem.of(Problem.Code.WAITING_FOR_TURN, JobBudget.waitReason(payload.instance()))
         : Problem.NONE;
   }
 
   @Override
   public Step step() {
-    awaitingSlot = !slot.tryAcquire(payload.instance());
+    awaitingSlot = !claim.tryAcquire(payload.instance());
     if (awaitingSlot) {
-      return new Step.Queued(Slots.RETRY_DELAY);
+      return new Step.Queued(JobBudget.RETRY_DELAY);
     }
     Bulkhead bulkhead = backends.bulkhead(payload.instance());
     if (!bulkhead.tryEnter()) {
@@ -248,7 +250,7 @@ final class BackfillJobHandler implements JobHandler {
 
   @Override
   public void close() {
-    slot.close();
+    claim.close();
   }
 
   /** Marks the index ACTIVE. If the definition changes concurrently, the next step retries. */

@@ -7,7 +7,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.SwapPhase;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
@@ -41,7 +42,7 @@ final class SwapJobHandler implements JobHandler {
   private final String key;
   private final Runnable onClose;
   private final Map<TableId, TableMover> movers = new HashMap<>();
-  private final Slots.Slot slot;
+  private final JobBudget.Claim claim;
   private volatile String tableName = "";
   private int blockedSteps;
   private int conflicts;
@@ -60,7 +61,7 @@ final class SwapJobHandler implements JobHandler {
     this.context = context;
     this.key = key;
     this.onClose = onClose;
-    slot = context.backends().slots().forJob(() -> "swap of " + tableName);
+    claim = context.backends().budget().claim(Category.TRANSFER, () -> "swap of " + tableName);
   }
 
   @Override
@@ -107,9 +108,9 @@ final class SwapJobHandler implements JobHandler {
     SwappedTable table = new SwappedTable(context, record, member);
     tableName = member.name();
     Action action = mover.nextAction(table);
-    if (!TableMover.admit(table, action, slot)) {
+    if (!TableMover.admit(table, action, claim)) {
       waitReason = Problem.forOperator(Problem.Code.WAITING_FOR_TURN, table.waitReason);
-      return new Step.Queued(Slots.RETRY_DELAY);
+      return new Step.Queued(JobBudget.RETRY_DELAY);
     }
     boolean proceeds = mover.advance(table, action);
     waitReason = Problem.forOperator(Problem.Code.WAITING, table.waitReason);
@@ -179,7 +180,7 @@ final class SwapJobHandler implements JobHandler {
 
   @Override
   public void close() {
-    slot.close();
+    claim.close();
     onClose.run();
   }
 }

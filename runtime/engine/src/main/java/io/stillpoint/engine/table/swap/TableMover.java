@@ -12,7 +12,7 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.SwapPhase;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
@@ -69,14 +69,14 @@ final class TableMover {
   }
 
   /** Takes or releases the slot as an action requires. Returns false if the swap must wait. */
-  static boolean admit(SwappedTable table, Action action, Slots.Slot slot) {
+  static boolean admit(SwappedTable table, Action action, JobBudget.Claim claim) {
     if (action == Action.FENCE_TARGET) {
       // Precedes the retry of any action, so it must neither cost a slot nor delay a cutover.
       return true;
     } else if (!LOADING.contains(action)) {
-      slot.close();
-    } else if (!slot.tryAcquire(table.targetInstance)) {
-      table.waitReason = Slots.waitReason(table.targetInstance);
+      claim.close();
+    } else if (!claim.tryAcquire(table.targetInstance)) {
+      table.waitReason = claim.waitReason();
       table.save();
       return false;
     }

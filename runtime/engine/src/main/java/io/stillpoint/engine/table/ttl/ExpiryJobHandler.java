@@ -12,6 +12,7 @@ import io.stillpoint.engine.time.InstanceScheduler;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +130,8 @@ final class ExpiryJobHandler implements JobHandler {
     try {
       long start = backends.clock().nanoTime();
       Duration pause = sweep.step(table);
-      return pause.plus(bulkhead.restAfter(Duration.ofNanos(backends.clock().nanoTime() - start)));
+      Duration work = Duration.ofNanos(backends.clock().nanoTime() - start);
+      return pause.plus(backends.budget().restAfter(work, List.of(table.instance())));
     } finally {
       bulkhead.exit();
     }

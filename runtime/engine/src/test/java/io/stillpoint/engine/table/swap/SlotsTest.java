@@ -10,7 +10,7 @@ import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.backend.Slots;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.testing.TestBackend;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ class SlotsTest {
           "right", TestBackend.inMemory());
   private volatile Consumer<SwapStep> onStep = step -> {};
   private final SwapServer server = new SwapServer(instances, (table, step) -> onStep.accept(step));
-  private final Slots slots = server.backends.slots();
+  private final JobBudget budget = server.backends.budget();
 
   @BeforeEach
   void start() {
@@ -45,8 +45,8 @@ class SlotsTest {
     instances.values().forEach(TestBackend::close);
   }
 
-  private Slots.Slot hold(String instance) {
-    Slots.Slot slot = slots.forJob(() -> "test");
+  private JobBudget.Claim hold(String instance) {
+    JobBudget.Claim slot = budget.claim(JobBudget.Category.TRANSFER, () -> "test");
     await("a slot is free", () -> slot.tryAcquire(instance));
     return slot;
   }
@@ -57,18 +57,18 @@ class SlotsTest {
     server.swap("Books", "right");
     server.awaitSettled("Books");
     server.finish("Books");
-    List<Slots.Slot> held = List.of(hold("left"), hold("right"));
+    List<JobBudget.Claim> held = List.of(hold("left"), hold("right"));
     server.swap("Music", "right");
     server.swap("Books", "left");
     server.awaitProblem("Music", "Waiting for a slot of 'right'");
     server.awaitProblem("Books", "Waiting for a slot of 'left'");
-    assertEquals(List.of("swap of Music"), slots.waiters("right"));
+    assertEquals(List.of("swap of Music"), budget.waiters("right"));
     assertNull(server.copyOn("left", "Music").swap(), "capture has not started");
-    held.forEach(Slots.Slot::close);
+    held.forEach(JobBudget.Claim::close);
     assertEquals("", server.awaitSettled("Music").problem());
     server.awaitSettled("Books");
     assertEquals("right left", server.servedBy("Music") + " " + server.servedBy("Books"));
-    assertEquals(List.of(), slots.holders("right"));
+    assertEquals(List.of(), budget.holders("right"));
   }
 
   /** Other tables of its group may have moved already, and transactions fail until it follows. */
@@ -76,14 +76,14 @@ class SlotsTest {
   void retriesFailedCutoverWithoutSlot() {
     onStep =
         step -> {
-          if (step == SwapStep.PAUSED && slots.holders("right").isEmpty()) {
+          if (step == SwapStep.PAUSED && budget.holders("right").isEmpty()) {
             hold("right");
             throw new TransientException("The connection was lost.");
           }
         };
     server.swap("Music", "right");
     server.awaitState("Music", "CUT_OVER");
-    assertEquals(List.of("test"), slots.holders("right"));
+    assertEquals(List.of("test"), budget.holders("right"));
   }
 
   @Test
@@ -93,7 +93,7 @@ class SlotsTest {
     server.awaitProblem("Music", "Waiting for a slot");
     server.swaps.abort(SwapServer.ACCOUNT, List.of("Music"));
     server.awaitState("Music", "ENDED");
-    assertEquals(List.of(), slots.waiters("right"));
+    assertEquals(List.of(), budget.waiters("right"));
   }
 
   @Test
@@ -110,8 +110,8 @@ class SlotsTest {
     await(
         "the backfill says why it waits",
         () -> server.control.backfills().unfinished().toString().contains("Waiting for a slot"));
-    assertEquals(List.of("open snapshot"), slots.holders("left"));
-    assertEquals(List.of("backfill of Music"), slots.waiters("left"));
+    assertEquals(List.of("open snapshot"), budget.holders("left"));
+    assertEquals(List.of("backfill of Music"), budget.waiters("left"));
     snapshot.close();
     await(
         "the index is active",
@@ -121,8 +121,8 @@ class SlotsTest {
 
   @Test
   void grantsSlotsInOrderOfFirstAttempt() {
-    Slots.Slot holder = hold("left");
-    Slots.Slot first = slots.forJob(() -> "first");
+    JobBudget.Claim holder = hold("left");
+    JobBudget.Claim first = budget.claim(JobBudget.Category.TRANSFER, () -> "first");
     assertFalse(first.tryAcquire("left"));
     holder.close();
     assertFalse(holder.tryAcquire("left"));
