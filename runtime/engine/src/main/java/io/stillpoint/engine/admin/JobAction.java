@@ -1,7 +1,5 @@
 package io.stillpoint.engine.admin;
 
-import io.stillpoint.migration.admin.Migrations;
-
 /**
  * What an operator can ask of a job, swap or migration. Their summaries list the actions that the
  * current state allows, so that no user interface has to know the rules. The command checks again.
@@ -9,14 +7,14 @@ import io.stillpoint.migration.admin.Migrations;
 public enum JobAction {
   /** {@link Jobs#cancel}. */
   CANCEL,
-  /** {@link Swaps#abort} or {@link Migrations#abort}. */
+  /** {@link Swaps#abort} or {@code migration:abort}. */
   ABORT,
   /** {@link Swaps#back}. */
   BACK,
-  /** {@link Swaps#finish} or {@link Migrations#finish}. */
+  /** {@link Swaps#finish} or {@code migration:finish}. */
   FINISH,
-  /** {@link Migrations#compare}. */
+  /** {@code migration:compare}. */
   COMPARE,
-  /** {@link Migrations#resynchronize}. */
+  /** {@code migration:resync}. */
   RESYNC
 }
