@@ -1,11 +1,16 @@
 package io.stillpoint.migration;
 
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.migration.SourceTable.child;
 import static io.stillpoint.migration.SourceTable.number;
 import static io.stillpoint.migration.SourceTable.text;
 
+import io.stillpoint.engine.codec.Fields;
+import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,24 +173,18 @@ final class Shard {
         "The records from " + sequence + " in " + id + " have been trimmed.");
   }
 
-  void encode(JsonWriter out) {
-    out.object().member("id", id).member("parent", parent).member("status", status.name());
-    out.member("position", position.toString()).member("readTo", readTo.toString());
-    out.member("sequence", sequence).member("iterator", iterator);
-    out.member("emptyPagesNeeded", emptyPagesNeeded).endObject();
-  }
-
-  static Shard decode(JsonFields json) {
+  /** Declares the stored fields, as a {@link Layout} does. */
+  static Shard layout(Fields<Shard> fields) {
     Shard shard =
         new Shard(
-            json.text("id"),
-            json.text("parent"),
-            Status.valueOf(json.text("status")),
-            json.time("position"),
-            json.time("readTo"));
-    shard.sequence = json.text("sequence");
-    shard.iterator = json.text("iterator");
-    shard.emptyPagesNeeded = json.number("emptyPagesNeeded");
+            fields.required("id", TEXT, s -> s.id),
+            fields.required("parent", TEXT, s -> s.parent),
+            fields.required("status", enumOf(Status.class), s -> s.status),
+            fields.required("position", ISO_TIME, s -> s.position),
+            fields.required("readTo", ISO_TIME, s -> s.readTo));
+    shard.sequence = fields.required("sequence", TEXT, s -> s.sequence);
+    shard.iterator = fields.required("iterator", TEXT, s -> s.iterator);
+    shard.emptyPagesNeeded = fields.required("emptyPagesNeeded", LONG, s -> s.emptyPagesNeeded);
     return shard;
   }
 }

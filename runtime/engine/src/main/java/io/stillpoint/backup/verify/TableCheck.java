@@ -1,5 +1,8 @@
 package io.stillpoint.backup.verify;
 
+import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -9,6 +12,8 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.verify.DerivedSpace.Mismatch;
 import io.stillpoint.backup.verify.DerivedSpace.Suspect;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.entry.ItemEntry;
@@ -18,12 +23,12 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StoredItem;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks every item, and compares the derived entries with the items in both directions.
@@ -52,6 +57,21 @@ public final class TableCheck extends Check {
   /** The space that the pass is scanning. */
   private int space = Spaces.ITEMS;
 
+  /** Where the scan continues. The key is null at the start of the space. */
+  record Position(int space, @Nullable EntryKey from) {
+    private static final FieldType<Integer> SPACE =
+        TEXT.as("a space", Integer::valueOf, String::valueOf);
+
+    static final RecordCodec<Position> CODEC =
+        RecordCodec.positional(
+            "verification position",
+            "/",
+            fields ->
+                new Position(
+                    fields.required("space", SPACE, Position::space),
+                    fields.emptyIfNull("from", HEX_KEY, Position::from)));
+  }
+
   /** Starts a check, or continues one from its result and {@link #position}. */
   public TableCheck(TableDefinition table, boolean repair, Verification result, String position) {
     super(position.isEmpty() ? result.withItems(0) : result);
@@ -64,20 +84,19 @@ public final class TableCheck extends Check {
     }
   }
 
-  /** Returns {@code SPACE/NEXT_KEY_IN_HEX}, or empty during the first pass, which cannot resume. */
+  /** Returns a stored {@link Position}, or empty during the first pass, which cannot resume. */
   @Override
   public String position() {
     if (pass instanceof Pass.Summing) {
       return "";
     }
-    return space + "/" + (from == null ? "" : from.joined().hex());
+    return Position.CODEC.encode(new Position(space, from)).utf8();
   }
 
   private void resumeAt(String position) {
-    String[] parts = position.split("/", 2);
-    String nextKey = parts[1];
-    space = Integer.parseInt(parts[0]);
-    from = nextKey.isEmpty() ? null : EntryKey.split(Bytes.wrap(HexFormat.of().parseHex(nextKey)));
+    Position saved = Position.CODEC.decode(Bytes.utf8(position));
+    space = saved.space();
+    from = saved.from();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.catalog;
 
+import static io.stillpoint.engine.codec.FieldType.LINES;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.engine.codec.FieldType;
@@ -25,9 +26,6 @@ public record ServerDetails(
     String health,
     List<String> findings,
     List<String> masterKeys) {
-
-  private static final FieldType<List<String>> LINES =
-      TEXT.as("text", text -> text.lines().toList(), lines -> String.join("\n", lines));
 
   private static final FieldType<Map<String, String>> BUNDLES =
       LINES.as("a list of NAME=VERSION", ServerDetails::parseBundles, ServerDetails::formatBundles);

@@ -46,6 +46,10 @@ public final class FieldType<V> {
   public static final FieldType<Long> LONG_AS_TEXT =
       TEXT.as("a 64-bit integer", Long::valueOf, String::valueOf);
 
+  /** Lines of text as one string. A line that contains a line break is read as two. */
+  public static final FieldType<List<String>> LINES =
+      TEXT.as("text", text -> text.lines().toList(), lines -> String.join("\n", lines));
+
   /** A binary attribute. Only a {@linkplain RecordCodec#item record stored as an item} has them. */
   public static final FieldType<Bytes> BINARY =
       stored(AttributeValue.B.class, "binary", AttributeValue.B::value, AttributeValue::b);

@@ -45,7 +45,7 @@ public record DocumentFields(Map<String, AttributeValue> values) {
     AttributeValue value = values.get(name);
     if (!type.isInstance(value)) {
       throw new IllegalArgumentException(
-          "the table document has a missing or invalid field '" + name + "': " + value);
+          "the table document has a missing or invalid field '" + name + "'");
     }
     return type.cast(value);
   }
