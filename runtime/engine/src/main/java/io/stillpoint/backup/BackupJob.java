@@ -1,11 +1,16 @@
 package io.stillpoint.backup;
 
+import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
-import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -15,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +39,13 @@ public record BackupJob(
     JobStatus status,
     long revision) {
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  private static final FieldType<Map<Parameter, String>> PARAMETERS =
+      mapOf(TEXT)
+          .as(
+              "a map of known parameters",
+              stored -> withKeys(stored, Parameter::valueOf),
+              parameters -> withKeys(parameters, Parameter::name));
 
   /** What a job does. The constant names are stored. */
   public enum Kind {
@@ -200,28 +213,27 @@ public record BackupJob(
   }
 
   Bytes encode() {
-    JsonWriter out =
-        new JsonWriter()
-            .object()
-            .member("id", id)
-            .member("kind", kind.name())
-            .member("table", TableDocument.encode(table).utf8())
-            .name("parameters")
-            .object();
-    parameters.forEach((name, value) -> out.member(name.name(), value));
-    return status.write(out.endObject()).endObject().toBytes();
+    return codec(revision).encode(this);
   }
 
   static BackupJob decode(Bytes json, long revision) {
-    JsonFields in = JsonFields.parse(json);
-    JsonFields parameters = in.child("parameters");
-    return new BackupJob(
-        in.text("id"),
-        Kind.valueOf(in.text("kind")),
-        TableDocument.decode(Bytes.utf8(in.text("table"))),
-        parameters.object().members().keySet().stream()
-            .collect(Collectors.toMap(Parameter::valueOf, parameters::text)),
-        JobStatus.read(in),
-        revision);
+    return codec(revision).decode(json);
+  }
+
+  private static RecordCodec<BackupJob> codec(long revision) {
+    return RecordCodec.json(
+        "backup job",
+        fields ->
+            new BackupJob(
+                fields.required("id", TEXT, BackupJob::id),
+                fields.required("kind", enumOf(Kind.class), BackupJob::kind),
+                fields.required("table", TABLE_DEFINITION, BackupJob::table),
+                fields.required("parameters", PARAMETERS, BackupJob::parameters),
+                fields.inline(JobStatus.LAYOUT, BackupJob::status),
+                revision));
+  }
+
+  private static <A, B> Map<B, String> withKeys(Map<A, String> map, Function<A, B> newKey) {
+    return map.keySet().stream().collect(Collectors.toMap(newKey, map::get));
   }
 }

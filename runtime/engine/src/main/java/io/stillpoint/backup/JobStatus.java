@@ -1,12 +1,18 @@
 package io.stillpoint.backup;
 
+import static io.stillpoint.engine.codec.FieldType.INT;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.codec.Fields;
+import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.protocol.error.ClientMessages;
-import io.stillpoint.protocol.json.JsonFields;
-import io.stillpoint.protocol.json.JsonWriter;
 import java.time.Instant;
 
 /**
@@ -33,6 +39,28 @@ public record JobStatus(
   /** Begins the problem of an import that has created its table without the invalid items. */
   static final String SKIPPED_ITEMS =
       "Some of the items failed validation checks and were not imported.";
+
+  private static final Layout<Checkpoint> CHECKPOINT =
+      fields ->
+          new Checkpoint(
+              fields.required("parts", INT, Checkpoint::parts),
+              fields.withDefault("offset", LONG, Checkpoint::offset, 0L),
+              fields.required("partItems", LONG, Checkpoint::items),
+              fields.required("partBytes", LONG, Checkpoint::bytes),
+              fields.withDefault("errors", LONG, Checkpoint::errors, 0L),
+              fields.withDefault("firstError", TEXT, Checkpoint::firstError, ""));
+
+  static final Layout<JobStatus> LAYOUT =
+      fields ->
+          new JobStatus(
+              fields.required("state", enumOf(State.class), JobStatus::state),
+              fields.inline(JobStatus::problemLayout, JobStatus::problem),
+              fields.required("attempts", INT, JobStatus::attempts),
+              fields.inline(Activity.LAYOUT, JobStatus::activity),
+              fields.withDefault("verifiedParts", INT, JobStatus::verifiedParts, 0),
+              fields.inline(CHECKPOINT, JobStatus::checkpoint),
+              fields.required("fingerprint", TEXT, JobStatus::fingerprint),
+              fields.required("updated", ISO_TIME, JobStatus::updated));
 
   /** The constant names are stored. */
   public enum State implements JobState {
@@ -76,6 +104,15 @@ public record JobStatus(
    * @param total the estimated number of items, or 0 if unknown
    */
   public record Activity(Phase phase, Instant started, long items, long bytes, long total) {
+    private static final Layout<Activity> LAYOUT =
+        fields ->
+            new Activity(
+                fields.required("phase", enumOf(Phase.class), Activity::phase),
+                fields.required("started", ISO_TIME, Activity::started),
+                fields.required("items", LONG, Activity::items),
+                fields.required("bytes", LONG, Activity::bytes),
+                fields.required("total", LONG, Activity::total));
+
     static Activity begin(Phase phase, long total, Instant now) {
       return new Activity(phase, now, 0, 0, total);
     }
@@ -153,54 +190,12 @@ public record JobStatus(
         updated);
   }
 
-  JsonWriter write(JsonWriter out) {
-    return out.member("state", state.name())
-        .member("problem", problem.operatorText())
-        .member("problemCode", problem.code().name())
-        .member("clientProblem", problem.clientText())
-        .member("attempts", attempts)
-        .member("phase", activity.phase().name())
-        .member("started", activity.started().toString())
-        .member("items", activity.items())
-        .member("bytes", activity.bytes())
-        .member("total", activity.total())
-        .member("verifiedParts", verifiedParts)
-        .member("parts", checkpoint.parts())
-        .member("offset", checkpoint.offset())
-        .member("partItems", checkpoint.items())
-        .member("partBytes", checkpoint.bytes())
-        .member("errors", checkpoint.errors())
-        .member("firstError", checkpoint.firstError())
-        .member("fingerprint", fingerprint)
-        .member("updated", updated.toString());
-  }
-
-  static JobStatus read(JsonFields in) {
-    return new JobStatus(
-        State.valueOf(in.text("state")),
-        in.object().get("problemCode") == null
-            ? problemOfEarlierVersion(in.text("problem"))
-            : new Problem(
-                Problem.Code.valueOf(in.text("problemCode")),
-                in.text("clientProblem"),
-                in.text("problem")),
-        (int) in.number("attempts"),
-        new Activity(
-            Phase.valueOf(in.text("phase")),
-            in.time("started"),
-            in.number("items"),
-            in.number("bytes"),
-            in.number("total")),
-        (int) numberOrZero(in, "verifiedParts"),
-        new Checkpoint(
-            (int) in.number("parts"),
-            numberOrZero(in, "offset"),
-            in.number("partItems"),
-            in.number("partBytes"),
-            numberOrZero(in, "errors"),
-            numberOrZero(in, "errors") == 0 ? "" : in.text("firstError")),
-        in.text("fingerprint"),
-        in.time("updated"));
+  private static Problem problemLayout(Fields<Problem> fields) {
+    String text = fields.required("problem", TEXT, Problem::operatorText);
+    Problem.Code code = fields.optional("problemCode", enumOf(Problem.Code.class), Problem::code);
+    return code == null
+        ? problemOfEarlierVersion(text)
+        : new Problem(code, fields.required("clientProblem", TEXT, Problem::clientText), text);
   }
 
   /** Recovers the parts of a problem that an earlier version has stored as one text. */
@@ -214,10 +209,5 @@ public record JobStatus(
     return cause < 0
         ? Problem.of(code, text)
         : new Problem(code, text.substring(0, cause) + " " + ClientMessages.SEE_LOG, text);
-  }
-
-  /** Reads a member that the records of earlier versions lack. */
-  private static long numberOrZero(JsonFields in, String name) {
-    return in.object().get(name) == null ? 0 : in.number(name);
   }
 }

@@ -1,11 +1,20 @@
 package io.stillpoint.backup;
 
+import static io.stillpoint.engine.codec.Golden.TABLE;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
+import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.backup.verify.Verification;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.codec.Golden;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,5 +35,47 @@ class BackupJobGoldenTest {
         "verification-checkpoint.json",
         new VerifyHandler.Progress("16/70000073", 4, 5, RESULT),
         VerifyHandler.Progress.CODEC);
+  }
+
+  private static BackupJob importJob(Problem problem, int verifiedParts, Checkpoint checkpoint) {
+    var activity = new JobStatus.Activity(JobStatus.Phase.COPYING, day(1), 2, 3, 4);
+    return new BackupJob(
+        "01767225600000-0000002a",
+        BackupJob.Kind.IMPORT,
+        TABLE,
+        Map.of(BackupJob.Parameter.PATH, "/data/in"),
+        new JobStatus(
+            JobStatus.State.RUNNING, problem, 1, activity, verifiedParts, checkpoint, "f1", day(2)),
+        7);
+  }
+
+  private static BackupJob decode(Bytes stored) {
+    return BackupJob.decode(stored, 7);
+  }
+
+  @Test
+  void job() {
+    Checkpoint checkpoint = new Checkpoint(6, 7, 8, 9, 10, "bad");
+    assertSameBytes(
+        "backup-job.json",
+        importJob(new Problem(Problem.Code.WAITING, "later", "why"), 5, checkpoint),
+        BackupJobGoldenTest::decode,
+        BackupJob::encode);
+    Problem failure = Problem.of(Problem.Code.FAILURE, "why");
+    assertReads(
+        "backup-job.earlier.json", importJob(failure, 5, checkpoint), BackupJobGoldenTest::decode);
+    assertReads(
+        "backup-job.earliest.json",
+        importJob(failure, 0, new Checkpoint(6, 0, 8, 9)),
+        BackupJobGoldenTest::decode);
+  }
+
+  /** A signature is valid only for these exact bytes. */
+  @Test
+  void signedPartOfAnImport() {
+    assertEquals(
+        new SensitiveRecord(
+            "import/01767225600000-0000002a", Golden.read("signed-import.json").utf8()),
+        decode(Golden.read("backup-job.json")).sensitivePart().orElseThrow());
   }
 }

@@ -11,9 +11,9 @@ import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.format.item.CanonicalJson;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,11 +62,15 @@ record JobProgress(
                   fields.inline(WORK, JobProgress::work),
                   fields.optional("started", EPOCH_MILLIS, JobProgress::startedAt)));
 
+  /** Reads only the field that tells this record from a bare checkpoint. */
+  private static final RecordCodec<Optional<Long>> ADVANCES =
+      RecordCodec.item(
+          "job progress",
+          fields -> Optional.ofNullable(fields.optional("advances", LONG, Optional::orElseThrow)));
+
   static JobProgress of(Job job) {
     // A new job has no progress, and earlier versions stored a backfill's checkpoint directly.
-    boolean wrapped =
-        !job.progress().isEmpty()
-            && CanonicalJson.decodeItem(job.progress()).containsKey("advances");
+    boolean wrapped = !job.progress().isEmpty() && ADVANCES.decode(job.progress()).isPresent();
     return wrapped
         ? CODEC.decode(job.progress())
         : new JobProgress(job.progress(), 0, Problem.NONE, Progress.NONE, null);
