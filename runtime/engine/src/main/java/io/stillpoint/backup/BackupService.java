@@ -85,7 +85,7 @@ public final class BackupService implements AutoCloseable {
   /** Wakes the requests that wait for their jobs to start, by job ID. */
   private final Map<String, CountDownLatch> starting = new ConcurrentHashMap<>();
 
-  /** Compresses blocks and loads batches. Each job limits its own tasks. */
+  /** Compresses blocks. Each job limits its own tasks. */
   private final ExecutorService helpers =
       Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-helper"));
 

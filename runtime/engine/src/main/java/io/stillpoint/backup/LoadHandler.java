@@ -5,6 +5,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.JobStatus.Activity;
 import io.stillpoint.backup.JobStatus.Phase;
+import io.stillpoint.backup.files.ItemRange;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
@@ -14,7 +15,10 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.transfer.Pipeline;
+import io.stillpoint.engine.job.transfer.Sink;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.IndexDefinition;
@@ -44,7 +48,9 @@ final class LoadHandler extends BackupJobHandler {
   private @Nullable ItemSource source;
   private int verifiedParts;
   private @Nullable SourceCursor cursor;
-  private @Nullable BatchLoader loader;
+
+  /** The position before which the backend has acknowledged every item. */
+  private SourceCursor.Checkpoint written = SourceCursor.Checkpoint.START;
 
   /** The number of items that the table's watermark must cover. */
   private long loadedItems;
@@ -66,11 +72,11 @@ final class LoadHandler extends BackupJobHandler {
     if (target == null || source == null) {
       return prepare();
     }
-    if (cursor == null || loader == null) {
+    if (cursor == null) {
       return verify(source, target);
     }
     return cursor.seek(Deadline.after(STEP_DURATION))
-        ? load(cursor, loader, target)
+        ? load(source, cursor, target)
         : repeatedWork();
   }
 
@@ -157,23 +163,28 @@ final class LoadHandler extends BackupJobHandler {
     yieldTo(target.copy().instance());
     cursor = new SourceCursor(source, status().checkpoint());
     loadedItems = status().checkpoint().items();
-    loader = new BatchLoader(target, source.repeatsKeys(), helpers(), status().checkpoint());
+    written = status().checkpoint();
     return CONTINUE;
   }
 
-  private Step load(SourceCursor cursor, BatchLoader loader, TableData target) {
+  private Step load(ItemSource source, SourceCursor cursor, TableData target) {
+    // Unless keys repeat, an earlier attempt can only have written the same items.
+    Sink sink =
+        new TableSink(target, source.repeatsKeys())
+            .andThen(() -> context.onStep().accept(BackupStep.BATCH_LOADED));
+    ItemRange items = new ItemRange(cursor, target.copy().definition().key());
+    Deadline until = Deadline.after(context.checkpointInterval());
     try {
-      loader.load(
-          cursor,
-          Deadline.after(context.checkpointInterval()),
-          () -> context.onStep().accept(BackupStep.BATCH_LOADED));
+      new Pipeline(context.backends().budget().helpers(), sink, until)
+          .run(List.of(items), position -> written = position);
     } catch (RuntimeException e) {
-      if (!loader.loaded().equals(status().checkpoint())) {
-        checkpoint(loader, target);
+      if (!written.equals(status().checkpoint())) {
+        checkpoint(target);
       }
       throw e;
     }
-    checkpoint(loader, target);
+    // Even without new items, because this checks that the table still has the earlier ones.
+    checkpoint(target);
     context.onStep().accept(BackupStep.CHECKPOINTED);
     if (!cursor.isExhausted()) {
       return CONTINUE;
@@ -220,13 +231,12 @@ final class LoadHandler extends BackupJobHandler {
     return warning;
   }
 
-  private void checkpoint(BatchLoader loader, TableData target) {
-    SourceCursor.Checkpoint loaded = loader.loaded();
-    raiseWatermark(target, loaded.items());
+  private void checkpoint(TableData target) {
+    raiseWatermark(target, written.items());
     save(
         status()
-            .withActivity(status().activity().at(loaded.items(), loaded.bytes()))
-            .withCheckpoint(loaded, status().fingerprint()));
+            .withActivity(status().activity().at(written.items(), written.bytes()))
+            .withCheckpoint(written, status().fingerprint()));
   }
 
   private void raiseWatermark(TableData target, long items) {

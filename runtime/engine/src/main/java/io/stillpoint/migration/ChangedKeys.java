@@ -8,8 +8,8 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.job.transfer.Cursor;
-import io.stillpoint.engine.job.transfer.EntryLoader;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangedKeys {
   private final TableData copy;
-  private final ItemTransfer transfer;
+  private final SourceReader reader;
+  private final TableSink updates;
   private final Checkpoint checkpoint;
 
   /** Where the pass over the stored keys continues, or null between passes. */
@@ -30,9 +31,10 @@ final class ChangedKeys {
   private Instant passCovers = Instant.EPOCH;
   private boolean storedDuringPass;
 
-  ChangedKeys(TableData copy, ItemTransfer transfer, Checkpoint checkpoint) {
-    this.copy = copy;
-    this.transfer = transfer;
+  ChangedKeys(SourceReader reader, TableSink updates, Checkpoint checkpoint) {
+    this.copy = updates.copy();
+    this.reader = reader;
+    this.updates = updates;
     this.checkpoint = checkpoint;
   }
 
@@ -42,7 +44,7 @@ final class ChangedKeys {
     try {
       // The first copy could overwrite a newer version, if it loads from an export.
       while (checkpoint.firstCopy() == null && done < keys.size() && !until.hasPassed()) {
-        int end = Math.min(keys.size(), done + transfer.readLimit());
+        int end = Math.min(keys.size(), done + reader.readLimit());
         apply(keys.subList(done, end));
         done = end;
       }
@@ -52,17 +54,17 @@ final class ChangedKeys {
   }
 
   private void apply(List<EntryKey> keys) {
-    transfer.read(keys, items -> transfer.write(items, true));
+    reader.read(keys, updates::apply);
   }
 
   private void store(List<EntryKey> keys) {
     BatchSizer batches = copy.batchSizer("store keys", TableData.MAX_PAGE_ENTRIES);
-    EntryLoader loader = new EntryLoader(copy, Spaces.DIRTY, false);
+    TableSink sink = new TableSink(copy, batches, false);
     WriteId writeId = WriteId.fresh();
     for (int done = 0; done < keys.size(); ) {
       List<EntryKey> batch = keys.subList(done, Math.min(keys.size(), done + batches.size()));
-      batch.forEach(key -> loader.set(key, new Entry(key, writeId, Bytes.EMPTY)));
-      batches.run(batch.size(), loader::flush);
+      sink.write(
+          Spaces.DIRTY, batch.stream().map(key -> new Entry(key, writeId, Bytes.EMPTY)).toList());
       done += batch.size();
       checkpoint.recordDirtyKeys(true);
       storedDuringPass = true;
@@ -76,7 +78,7 @@ final class ChangedKeys {
    */
   void drain(Instant readTo, Deadline until) {
     while (checkpoint.backlog().dirty() && !until.hasPassed()) {
-      int limit = transfer.allowed(transfer.readLimit());
+      int limit = reader.throttle().allowance(reader.readLimit());
       if (limit == 0) {
         return;
       } else if (from == null) {
@@ -84,7 +86,7 @@ final class ChangedKeys {
         storedDuringPass = false;
       }
       Page page = copy.sizedPage(Spaces.DIRTY, from, limit);
-      transfer.spend(page.entries().size());
+      reader.throttle().spend(page.entries().size());
       apply(page.entries().stream().map(Entry::key).toList());
       copy.deleteUnchanged(Spaces.DIRTY, page.entries());
       from = Cursor.START.after(page).from();

@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -176,8 +175,7 @@ record MigrationPlanner(MigrationContext context, Request request) {
             null,
             request.rate() == 0 ? SAMPLE_ITEMS : (int) Math.min(SAMPLE_ITEMS, request.rate()));
     double seconds = (context.backends().clock().nanoTime() - start) / 1e9;
-    SpaceSize sample =
-        SpaceSize.of(page.items().values().stream().filter(Objects::nonNull).toList());
+    SpaceSize sample = SpaceSize.of(page.items());
     // DynamoDB updates its statistics only every six hours.
     long items = Math.max(number(settings.description, "ItemCount"), sample.entries());
     long bytes = Math.max(number(settings.description, "TableSizeBytes"), sample.bytes());

@@ -1,13 +1,15 @@
 package io.stillpoint.migration;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.backup.BatchLoader;
+import io.stillpoint.backup.files.ItemRange;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
+import io.stillpoint.engine.job.transfer.Pipeline;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.migration.MigrationState.CatchingUp;
@@ -19,8 +21,10 @@ import io.stillpoint.migration.MigrationState.FinishRequest;
 import io.stillpoint.migration.MigrationState.Finishing;
 import io.stillpoint.migration.MigrationState.Stopped;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +57,11 @@ final class MigrationWorker implements AutoCloseable {
   private final JobBudget.Claim claim;
   private boolean awaitsSlot;
   private final StreamFollower stream;
-  private final ItemTransfer transfer;
+  private final SourceReader reader;
+
+  /** Writes over the items that the copy already has. */
+  private final TableSink updates;
+
   private final ChangedKeys changes;
   private final Instant started;
 
@@ -73,8 +81,10 @@ final class MigrationWorker implements AutoCloseable {
     claim =
         context.backends().budget().claim(Category.TRANSFER, () -> "migration of " + table.name());
     stream = new StreamFollower(context, source, checkpoint);
-    transfer = new ItemTransfer(context, source, copy);
-    changes = new ChangedKeys(copy, transfer, checkpoint);
+    BatchSizer writes = copy.batchSizer("load migrated", SourceReader.MAX_ITEMS_PER_SCAN);
+    reader = new SourceReader(context.backends(), source, table.key(), writes);
+    updates = new TableSink(copy, writes, true);
+    changes = new ChangedKeys(reader, updates, checkpoint);
     started = context.now();
     resumed = checkpoint.listing() != null;
   }
@@ -190,7 +200,7 @@ final class MigrationWorker implements AutoCloseable {
     }
     boolean complete =
         source.migration().export().isEmpty()
-            ? transfer.scan(copying.scan(), until, items -> transfer.write(items, resumed))
+            ? reader.scan(copying.scan(), new TableSink(copy, updates.sizer(), resumed), until)
             : loadExport(copying.export(), until);
     if (complete) {
       checkpoint.completeCopy(context.now());
@@ -205,9 +215,8 @@ final class MigrationWorker implements AutoCloseable {
         export = new SourceCursor(new ExportFolder(source.migration().export()).open(table), from);
       }
       if (export.seek(until)) {
-        new BatchLoader(copy, resumed, context.backends().budget().helpers(), from)
-            .load(export, until, () -> {});
-        checkpoint.advanceExport(export.checkpoint());
+        new Pipeline(context.backends().budget().helpers(), new TableSink(copy, resumed), until)
+            .run(List.of(new ItemRange(export, table.key())), checkpoint::advanceExport);
       }
       return export.isExhausted();
     } catch (BackupException e) {
@@ -230,7 +239,7 @@ final class MigrationWorker implements AutoCloseable {
 
   private SourceComparison comparison(ComparisonProgress progress) {
     if (comparison == null) {
-      comparison = new SourceComparison(copy, transfer, progress, context.backends().clock());
+      comparison = new SourceComparison(reader, updates, progress, context.backends().clock());
     }
     return comparison;
   }

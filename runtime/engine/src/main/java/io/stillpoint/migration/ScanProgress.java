@@ -16,6 +16,15 @@ final class ScanProgress {
    */
   record Segment(int number, @Nullable String after) {}
 
+  /**
+   * How far one step has got in a segment.
+   *
+   * @param rest null at the segment's end
+   * @param items the items of this step
+   * @param cursorAccepted whether the source has accepted a LastEvaluatedKey
+   */
+  record Advance(int segment, @Nullable Segment rest, long items, boolean cursorAccepted) {}
+
   private Instant started;
   private final Map<Integer, Segment> open = new TreeMap<>();
   private long items;
@@ -64,17 +73,17 @@ final class ScanProgress {
     return List.copyOf(open.values());
   }
 
-  /** Records a page that has been applied. Returns the rest of its segment, or null at the end. */
-  synchronized @Nullable Segment advance(Segment segment, SourceTable.ScanPage page) {
-    items += page.items().size();
-    if (segment.after() != null) {
+  /** Records pages that have been applied. */
+  synchronized void advance(Advance advance) {
+    items += advance.items();
+    if (advance.cursorAccepted()) {
       futileRestarts = 0;
     }
-    if (page.next() == null) {
-      open.remove(segment.number());
+    Segment rest = advance.rest();
+    if (rest == null) {
+      open.remove(advance.segment());
     } else {
-      open.put(segment.number(), new Segment(segment.number(), page.next()));
+      open.put(advance.segment(), rest);
     }
-    return open.get(segment.number());
   }
 }

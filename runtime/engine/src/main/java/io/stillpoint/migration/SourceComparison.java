@@ -8,10 +8,13 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.Cursor;
+import io.stillpoint.engine.job.transfer.Sink;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
 import io.stillpoint.protocol.model.StoredItem;
+import io.stillpoint.support.concurrent.BatchSizer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -40,7 +43,8 @@ final class SourceComparison {
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private final TableData copy;
-  private final ItemTransfer transfer;
+  private final SourceReader reader;
+  private final TableSink updates;
   private final ComparisonProgress progress;
   private final InstantSource clock;
   private final AtomicLongArray sums = new AtomicLongArray(BUCKETS);
@@ -48,9 +52,10 @@ final class SourceComparison {
   private Cursor summed = Cursor.START;
 
   SourceComparison(
-      TableData copy, ItemTransfer transfer, ComparisonProgress progress, InstantSource clock) {
-    this.copy = copy;
-    this.transfer = transfer;
+      SourceReader reader, TableSink updates, ComparisonProgress progress, InstantSource clock) {
+    this.copy = updates.copy();
+    this.reader = reader;
+    this.updates = updates;
     this.progress = progress;
     this.clock = clock;
     lostSums = progress.extrasFrom() != null;
@@ -58,14 +63,7 @@ final class SourceComparison {
 
   /** Continues the comparison, and returns whether it is complete. */
   boolean step(Deadline until) {
-    boolean scanned =
-        transfer.scan(
-            progress.scan(),
-            until,
-            items -> {
-              items.keySet().forEach(key -> add(key, 1));
-              repair(items);
-            });
+    boolean scanned = reader.scan(progress.scan(), new ScanSink(), until);
     while (scanned && !until.hasPassed()) {
       if (!lostSums && summed.scan() == 0) {
         Page page = copy.sizedPage(Spaces.ITEMS, summed.from(), TableData.MAX_PAGE_ENTRIES);
@@ -75,7 +73,7 @@ final class SourceComparison {
           && progress.extrasFrom() == null
           && IntStream.range(0, BUCKETS).allMatch(i -> sums.get(i) == 0)) {
         return true;
-      } else if (transfer.allowed(1) == 0) {
+      } else if (reader.throttle().allowance(reader.readLimit()) == 0) {
         return false;
       } else if (!examine()) {
         return true;
@@ -84,18 +82,36 @@ final class SourceComparison {
     return false;
   }
 
+  /** Adds the keys of the source's pages to the sums, and repairs their items. */
+  private final class ScanSink implements Sink {
+    @Override
+    public BatchSizer sizer() {
+      return updates.sizer();
+    }
+
+    @Override
+    public void write(int space, List<Entry> page) {
+      Map<EntryKey, @Nullable Entry> items = new TreeMap<>();
+      for (Entry item : page) {
+        items.put(item.key(), item);
+        add(item.key(), 1);
+      }
+      repair(items);
+    }
+  }
+
   /** Reads the next keys of the suspect buckets from the source. Returns whether more follow. */
   private boolean examine() {
-    Page page = copy.sizedPage(Spaces.ITEMS, progress.extrasFrom(), 5 * transfer.readLimit());
-    int limit = Math.max(1, transfer.allowed(transfer.readLimit()));
+    Page page = copy.sizedPage(Spaces.ITEMS, progress.extrasFrom(), 5 * reader.readLimit());
+    int limit = Math.max(1, reader.throttle().allowance(reader.readLimit()));
     List<EntryKey> suspects =
         page.entries().stream()
             .map(Entry::key)
             .filter(key -> lostSums || sums.get(bucket(hash(key))) != 0)
             .limit(limit)
             .toList();
-    transfer.spend(suspects.size());
-    transfer.read(suspects, this::repair);
+    reader.throttle().spend(suspects.size());
+    reader.read(suspects, this::repair);
     progress.resumeExtrasAt(
         suspects.size() == limit
             ? suspects.get(limit - 1).next()
@@ -155,7 +171,7 @@ final class SourceComparison {
                 }
               });
         });
-    transfer.write(differing, true);
+    updates.apply(differing);
     // TTL goes on at a fenced source, so its deletions must not keep a migration from finishing.
     progress.addDifferences(differing.size() - expired.size());
   }

@@ -28,6 +28,17 @@ final class SourceException extends RuntimeException {
     return new SourceException(NO_ANSWER, message, false);
   }
 
+  /**
+   * Ranks the failures of calls that ran at once. A failure of the copy ranks highest, because only
+   * it makes the job fence its own loads.
+   */
+  static int severity(RuntimeException failure) {
+    if (failure instanceof SourceException source) {
+      return source.isFatal() ? 1 : 0;
+    }
+    return 2;
+  }
+
   /** Returns whether the source answered with this DynamoDB error. */
   boolean is(String errorType) {
     return type.equals(errorType);

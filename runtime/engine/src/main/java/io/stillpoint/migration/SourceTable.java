@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -56,7 +57,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
       Set.of("ResourceNotFoundException", "TrimmedDataAccessException");
 
   /** A page of a scan. {@code next} is its LastEvaluatedKey as JSON, or null at the end. */
-  record ScanPage(Map<EntryKey, @Nullable Entry> items, @Nullable String next) {}
+  record ScanPage(List<Entry> items, @Nullable String next) {}
 
   /** Calls an operation, and retries it briefly if the source is throttling or failing. */
   JsonFields call(String operation, Consumer<JsonWriter> members) {
@@ -175,7 +176,7 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
     Map<EntryKey, @Nullable Entry> items = new TreeMap<>();
     received.addTo(items, page.children("Items"));
     return new ScanPage(
-        items,
+        items.values().stream().map(Objects::requireNonNull).toList(),
         page.object().get("LastEvaluatedKey") instanceof Json.Obj last && !last.members().isEmpty()
             ? new JsonWriter().object().members(last.members()).endObject().toBytes().utf8()
             : null);

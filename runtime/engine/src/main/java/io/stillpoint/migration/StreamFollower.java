@@ -5,6 +5,7 @@ import static io.stillpoint.migration.SourceTable.text;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
+import io.stillpoint.engine.job.transfer.Parallel;
 import io.stillpoint.format.table.KeySchema;
 import io.stillpoint.migration.Checkpoint.Listing;
 import io.stillpoint.migration.Checkpoint.StreamPosition;
@@ -158,7 +159,7 @@ final class StreamFollower {
       shards.addAll(batch);
       Set<EntryKey> keys = ConcurrentHashMap.newKeySet();
       try {
-        MigrationContext.inParallel(
+        Parallel.forEach(
             context.polls(),
             batch,
             shard -> {
@@ -170,7 +171,8 @@ final class StreamFollower {
                 lastChange = context.now();
                 changedPages.incrementAndGet();
               }
-            });
+            },
+            SourceException::severity);
       } finally {
         changed.accept(List.copyOf(keys));
       }

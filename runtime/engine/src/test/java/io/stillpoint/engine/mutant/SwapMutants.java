@@ -152,6 +152,14 @@ final class SwapMutants {
                 "resumes as if the target were empty",
                 RESUME + "removesIndexEntriesOfItemsChangedBeforeResume",
                 "RT-5/resumes")
-            .edit("table/swap/TableMover.java", "new BulkCopy(resumed)", "new BulkCopy(false)"));
+            .edit("table/swap/TableMover.java", "overwrites = resumed;", "overwrites = false;"),
+        Mutant.ofEngine(
+                "checkpoints a copy beyond a failed write",
+                "io.stillpoint.engine.job.transfer.PipelineTest#reportsNoPositionBehindAFailedWrite",
+                "RT-5/checkpoint")
+            .edit(
+                "job/transfer/Pipeline.java",
+                "if (!pending.predecessor().await()) {",
+                "if (false) {"));
   }
 }

@@ -18,10 +18,13 @@ import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.item.write.TokenSweeper;
 import io.stillpoint.engine.item.write.WriteContributors;
-import io.stillpoint.engine.job.transfer.BulkCopy;
 import io.stillpoint.engine.job.transfer.Comparison;
 import io.stillpoint.engine.job.transfer.Cursor;
+import io.stillpoint.engine.job.transfer.Pipeline;
+import io.stillpoint.engine.job.transfer.Sink;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.TableRange;
+import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.engine.table.swap.SwapTransitions.Action;
 import io.stillpoint.engine.table.swap.SwapTransitions.Goal;
 import io.stillpoint.format.table.TableDefinition;
@@ -44,6 +47,9 @@ final class TableMover {
   /** How long an action works before it saves a checkpoint. */
   private static final Duration SLICE = Duration.ofSeconds(1);
 
+  /** The copy also saves a checkpoint after this many, to limit the work that a crash repeats. */
+  private static final int SLICE_ENTRIES = 30_000;
+
   /**
    * The actions that need a slot of the target. They include the start of capture, so that dirty
    * keys do not pile up while a new swap waits. A cutover or an abort never waits for a slot.
@@ -60,7 +66,9 @@ final class TableMover {
   /** The target as this mover last left it, or null. The fields below apply only to that target. */
   private @Nullable LocatedTable owned;
 
-  private @Nullable BulkCopy bulkCopy;
+  /** Whether an earlier attempt may have written to the target beyond its last checkpoint. */
+  private boolean overwrites;
+
   private @Nullable CatchUpPass pass;
   private @Nullable Cutover cutover;
 
@@ -119,7 +127,7 @@ final class TableMover {
 
   private void own(LocatedTable target, boolean resumed) {
     owned = target;
-    bulkCopy = new BulkCopy(resumed);
+    overwrites = resumed;
     pass = new CatchUpPass();
     cutover = new Cutover(pass);
   }
@@ -197,21 +205,18 @@ final class TableMover {
 
   private void copy(SwappedTable table, Deadline until) {
     SwapProgress progress = table.progress;
-    Runnable onPage = () -> table.onStep(SwapStep.LOADING);
-    requireNonNull(bulkCopy)
-        .copy(
-            table.sourceData(),
-            table.targetData(),
-            progress.cursor,
-            until,
-            onPage,
-            slice -> {
-              progress.cursor = slice.next();
-              progress.items += slice.items();
-              progress.bytes += slice.bytes();
+    Sink sink =
+        new TableSink(table.targetData(), overwrites).andThen(() -> table.onStep(SwapStep.LOADING));
+    new Pipeline(table.context.backends().budget().helpers(), sink, until, SLICE_ENTRIES)
+        .run(
+            List.of(new TableRange(table.sourceData(), progress.cursor)),
+            written -> {
+              progress.cursor = written.cursor();
+              progress.items += written.items();
+              progress.bytes += written.bytes();
               progress.done = progress.items;
               progress.millis += elapsedMillis(until);
-              if (slice.complete()) {
+              if (written.complete()) {
                 table.enter(SwapPhase.CATCHING_UP);
               }
               table.checkpoint();
