@@ -286,20 +286,22 @@ public final class NameRegistry {
   }
 
   /**
-   * Checks that every running server could reach a table on the given instance.
+   * Checks that every running server could reach a table on the given instance. Changes nothing.
    *
    * @return an explanation that names no host, or empty if the placement is allowed
    * @throws ServiceException SERVICE_UNAVAILABLE while another server is connecting to the instance
    */
   public Optional<String> placementProblem(String instance, Deadline deadline) {
-    Optional<String> problem =
-        directory.isShared(instance)
-            ? reachProblem(instance, deadline)
-            : privateInstanceProblem(instance, deadline);
-    if (problem.isEmpty()) {
-      timelines.registerIfNecessary(instance, deadline);
-    }
-    return problem;
+    return directory.isShared(instance)
+        ? reachProblem(instance, deadline)
+        : privateInstanceProblem(instance, deadline);
+  }
+
+  /**
+   * Registers an instance's database if necessary. Call it before a table is put on the instance.
+   */
+  public void prepareForTable(String instance, Deadline deadline) {
+    timelines.registerIfNecessary(instance, deadline);
   }
 
   private Optional<String> reachProblem(String instance, Deadline deadline) {

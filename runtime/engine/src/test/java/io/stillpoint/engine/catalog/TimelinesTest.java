@@ -394,6 +394,7 @@ class TimelinesTest {
     Address own = new Address(extra.name, empty());
     new Server("second", home, own, UpdateMode.EXCLUSIVE).awaitServing().close();
     assertEquals(Optional.empty(), owner.registry.placementProblem(EXTRA, deadline()));
+    owner.registry.prepareForTable(EXTRA, deadline());
     owner.registry.add(TABLE, deadline());
     owner.close();
 

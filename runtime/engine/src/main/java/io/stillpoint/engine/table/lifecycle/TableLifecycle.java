@@ -159,6 +159,7 @@ public final class TableLifecycle {
     if (registry.find(definition.account(), definition.name(), deadline).isPresent()) {
       throw TableErrors.exists(definition.name());
     }
+    registry.prepareForTable(instance, deadline);
     long limit = maxTables.applyAsLong(definition.account());
     if (limit == 0) {
       creation.create(definition, instance, deadline);

@@ -24,9 +24,11 @@ import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -217,13 +219,28 @@ public final class SwapAdmin implements Swaps {
             .toList();
     records.forEach(record -> validate(record, next));
     if (next == State.MOVING) {
-      SwapPreconditions preconditions = new SwapPreconditions(context);
-      for (SwapRecord record : records) {
-        SwapPlanner.requireNone(preconditions.checkPlacement(record));
-        SwapPlanner.requireNone(preconditions.checkColocation(record, records));
-      }
+      SwapPlanner.requireNone(checkMoveBack(records));
+      records.forEach(record -> SwapPlanner.prepareTargets(context, record));
     }
     return submit(records.stream().map(record -> store(record, next)).toList());
+  }
+
+  private List<String> checkMoveBack(List<SwapRecord> records) {
+    SwapPreconditions preconditions = new SwapPreconditions(context);
+    Set<String> violations = new LinkedHashSet<>();
+    for (SwapRecord record : records) {
+      for (Member member : record.members()) {
+        // A table that was deleted, or that a recovery has already returned, does not move.
+        context
+            .registration(record, member)
+            .filter(row -> !row.instance().equals(member.target()))
+            .flatMap(row -> context.locator().locate(row, defaultDeadline()))
+            // The table has been on the target before, so a volatile one is no surprise.
+            .map(source -> preconditions.checkMove(record, member, source, true, records))
+            .ifPresent(violations::addAll);
+      }
+    }
+    return List.copyOf(violations);
   }
 
   /** Counts a recovery that returned every table to its old copy as a completed move back. */

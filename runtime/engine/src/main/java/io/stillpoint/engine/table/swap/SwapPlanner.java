@@ -14,7 +14,6 @@ import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,11 +96,20 @@ final class SwapPlanner {
             .flatMap(member -> violations(member).stream())
             .distinct()
             .toList());
+    prepareTargets(context, record);
     for (SwapRecord stuck :
         record.members().stream().flatMap(this::openSwaps).distinct().toList()) {
       context.records().update(stuck.withState(State.ENDED, stuck.waitReason(), context.now()));
     }
     return context.records().create(record);
+  }
+
+  /** Readies the instances that a move is about to put tables on. */
+  static void prepareTargets(SwapContext context, SwapRecord record) {
+    record.members().stream()
+        .map(Member::target)
+        .distinct()
+        .forEach(target -> context.registry().prepareForTable(target, defaultDeadline()));
   }
 
   static void requireNone(List<String> violations) {
@@ -129,10 +137,7 @@ final class SwapPlanner {
       return List.of(
           "Table '" + member.name() + "' is marked with an unknown swap. Run backend:recover.");
     }
-    List<String> violations = new ArrayList<>(preconditions.checkSource(source));
-    violations.addAll(preconditions.checkTarget(source, member.target(), allowVolatile));
-    violations.addAll(preconditions.checkColocation(record, List.of()));
-    return violations;
+    return preconditions.checkMove(record, member, source, allowVolatile, List.of());
   }
 
   private Stream<SwapRecord> openSwaps(Member member) {

@@ -34,6 +34,25 @@ public final class SwapPreconditions {
     this.context = context;
   }
 
+  /**
+   * Checks everything that a table needs for a move to its member's target, be it a new swap or a
+   * move back. Changes nothing.
+   *
+   * @param source the copy that serves the table
+   * @param simultaneous as for {@link #checkColocation}
+   */
+  List<String> checkMove(
+      SwapRecord record,
+      Member member,
+      LocatedTable source,
+      boolean allowVolatile,
+      List<SwapRecord> simultaneous) {
+    List<String> violations = new ArrayList<>(checkSource(source));
+    violations.addAll(checkTarget(source, member.target(), allowVolatile));
+    violations.addAll(checkColocation(record, simultaneous));
+    return violations;
+  }
+
   /** Checks that a table is stable and holds only data that a swap can transfer. */
   public List<String> checkSource(LocatedTable source) {
     TableDefinition table = source.definition();
@@ -65,7 +84,7 @@ public final class SwapPreconditions {
   }
 
   /** Checks that an instance can take a table. Reports an unavailable target as a violation. */
-  public List<String> checkTarget(LocatedTable source, String target, boolean allowVolatile) {
+  private List<String> checkTarget(LocatedTable source, String target, boolean allowVolatile) {
     StoredTable table = source.stored();
     if (source.instance().equals(target)) {
       return List.of("Table '" + table.name() + "' is already on '" + target + "'.");
@@ -103,15 +122,6 @@ public final class SwapPreconditions {
 
   static String nameConflict(String target, String table) {
     return "'" + target + "' has another table named '" + table + "'; see table:orphans.";
-  }
-
-  /** Checks that every running server could serve the tables after the swap's next move. */
-  public List<String> checkPlacement(SwapRecord record) {
-    return record.members().stream()
-        .map(Member::target)
-        .distinct()
-        .flatMap(target -> context.registry().placementProblem(target, defaultDeadline()).stream())
-        .toList();
   }
 
   /**
