@@ -102,5 +102,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Provides the metadata store for tests that run real jobs. -->
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-sqlite</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

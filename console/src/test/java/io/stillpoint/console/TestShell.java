@@ -31,14 +31,14 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.ComponentServiceObjects;
 
 /** Runs the real commands against stub services, without an OSGi framework. */
-final class TestShell {
+public final class TestShell {
   /** The classes of all commands. */
   static final List<Class<? extends ShellCommand>> COMMANDS = findCommands();
 
   private final Shell shell = new Shell();
   private final List<Object> services;
 
-  TestShell(Object... services) {
+  public TestShell(Object... services) {
     this.services = List.of(services);
     for (Class<? extends ShellCommand> type : COMMANDS) {
       shell.addCommand(new Prototype(type), Map.of(CommandName.PROPERTY, nameOf(type)));
@@ -152,7 +152,7 @@ final class TestShell {
     Object to(Object[] arguments);
   }
 
-  String run(String line) {
+  public String run(String line) {
     String[] words = line.split(" ", -1);
     return shell.execute(words[0], Arrays.copyOfRange(words, 1, words.length));
   }
@@ -162,12 +162,12 @@ final class TestShell {
   }
 
   /** Asserts that the output contains the text, ignoring column padding. */
-  void assertPrints(String line, String expected) {
+  public void assertPrints(String line, String expected) {
     String output = run(line);
     assertTrue(output.replaceAll(" +", " ").contains(expected), output);
   }
 
-  CommandException assertFails(String line) {
+  public CommandException assertFails(String line) {
     return assertStatus(CommandException.FAILED, line);
   }
 

@@ -78,6 +78,7 @@ public final class BackupService implements AutoCloseable {
 
   private final BackupContext context;
   private final SettingsSource settings;
+  private final JobMonitor monitor;
   private final ItemSources sources;
   private final ContinuousBackups continuous;
   private final StoreCalls storeCalls;
@@ -124,6 +125,7 @@ public final class BackupService implements AutoCloseable {
   private BackupService(
       BackupContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
     this.context = context;
+    this.monitor = monitor;
     this.settings = settings;
     storeCalls = new StoreCalls(context.backends().clock());
     continuous =
@@ -131,7 +133,9 @@ public final class BackupService implements AutoCloseable {
             context.backends(),
             context.registry(),
             context.control().changeLogs(),
-            context.stores());
+            context.stores(),
+            monitor,
+            context.control().sizes());
     sources = new ItemSources(context, continuous);
     context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
     runner =
@@ -188,6 +192,10 @@ public final class BackupService implements AutoCloseable {
   public BackupCatalog catalog() {
     maintenance.awaitFirstSync();
     return maintenance.catalog();
+  }
+
+  public JobMonitor monitor() {
+    return monitor;
   }
 
   public BackupStores stores() {

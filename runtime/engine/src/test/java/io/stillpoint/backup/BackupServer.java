@@ -90,7 +90,7 @@ final class BackupServer implements AutoCloseable {
     directory = new SnapshotDirectory(engine.backends);
     directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
     source = new SnapshotSource(engine.backends, engine.registry, directory);
-    snapshots = new SnapshotAdmin(engine.backends, source, directory);
+    snapshots = new SnapshotAdmin(engine.backends, source, directory, engine.jobs);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     BackupStores stores =
         BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);

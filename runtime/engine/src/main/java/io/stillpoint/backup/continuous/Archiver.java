@@ -1,5 +1,6 @@
 package io.stillpoint.backup.continuous;
 
+import io.stillpoint.engine.catalog.TableHandle;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Expectation;
@@ -8,9 +9,11 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.Throttle;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -39,6 +42,7 @@ final class Archiver implements TablePoller.Task {
   private final ArchiverContext context;
   private final TableDefinition table;
   private final BatchSizer pages = new BatchSizer(ArchivePass.PAGE_ITEMS);
+  private final BaseCopyProgress progress;
   private volatile @Nullable Archive published;
 
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
@@ -52,20 +56,27 @@ final class Archiver implements TablePoller.Task {
   private final Throttle baseCopy;
 
   private record Observation(
-      TableDefinition table,
-      ArchiveCheckpoint checkpoint,
-      LogHead head,
-      @Nullable String timeline) {}
+      TableHandle copy, ArchiveCheckpoint checkpoint, LogHead head, @Nullable String timeline) {
+    TableDefinition table() {
+      return copy.definition();
+    }
+  }
 
   Archiver(ArchiverContext context, TableDefinition table) {
     this.context = context;
     this.table = table;
+    progress = new BaseCopyProgress(context);
     this.baseCopy = new Throttle(context.clock());
   }
 
   /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
   Optional<Archive> published() {
     return Optional.ofNullable(published);
+  }
+
+  /** Returns the base copy that this server is making or has last made. Thread-safe. */
+  Optional<LocalJob> baseCopy() {
+    return progress.job();
   }
 
   @Override
@@ -77,7 +88,7 @@ final class Archiver implements TablePoller.Task {
                 table,
                 log ->
                     new Observation(
-                        log.table().definition(),
+                        log.table(),
                         ArchiveCheckpoint.read(log),
                         log.head(),
                         context.timelines().current(log.table().instance())));
@@ -98,10 +109,11 @@ final class Archiver implements TablePoller.Task {
             : ArchiverState.decode(seen.checkpoint().state());
     boolean resumable = state != null && canResume(state, seen, store, location);
     if (state != null && isRunningElsewhere(state)) {
+      progress.abandon();
       return INTERVAL;
     }
     return state != null && resumable
-        ? advance(withPosition(state, seen, store), seen.checkpoint(), store, location)
+        ? advance(withPosition(state, seen, store), seen, store, location)
         : start(seen, store, location);
   }
 
@@ -185,6 +197,7 @@ final class Archiver implements TablePoller.Task {
   }
 
   private Duration start(Observation seen, BackupStore store, String location) {
+    progress.abandon();
     SavedState.requireKeys(store);
     boolean retry = starting != null;
     Archive archive = starting != null ? starting : newArchive(seen, store);
@@ -204,7 +217,8 @@ final class Archiver implements TablePoller.Task {
   }
 
   private Duration advance(
-      ArchiverState state, ArchiveCheckpoint checkpoint, BackupStore store, String location) {
+      ArchiverState state, Observation seen, BackupStore store, String location) {
+    ArchiveCheckpoint checkpoint = seen.checkpoint();
     if (state.archive().isFinal()) {
       state.archive().publish(store);
       return INTERVAL;
@@ -219,6 +233,7 @@ final class Archiver implements TablePoller.Task {
       return INTERVAL;
     }
     continued = next.archive().id();
+    progress.recordPass(seen.copy(), state, next, pass.copiedItems());
     next.archive().publish(store);
     published = next.archive();
     baseCopy.spend(pass.copiedItems());

@@ -3,6 +3,7 @@ package io.stillpoint.backup.continuous;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.time.EngineClock;
 import java.util.function.Consumer;
@@ -23,5 +24,6 @@ record ArchiverContext(
     Consumer<BackupStore> ownerCheck,
     Supplier<String> deployment,
     KnownTimelines timelines,
+    TableSizes sizes,
     String server,
     EngineClock clock) {}

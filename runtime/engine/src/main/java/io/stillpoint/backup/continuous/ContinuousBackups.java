@@ -9,8 +9,11 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,8 @@ public final class ContinuousBackups implements AutoCloseable {
 
   private final BackupStores stores;
   private final TablePoller<Archiver> poller;
+  private final JobMonitor monitor;
+  private final Supplier<List<LocalJob>> baseCopies = this::baseCopies;
   private final StoreOwner owner;
   private final KnownTimelines timelines;
   private final EngineClock clock;
@@ -75,7 +81,13 @@ public final class ContinuousBackups implements AutoCloseable {
   }
 
   public ContinuousBackups(
-      BackendDirectory backends, NameRegistry registry, ChangeLogs logs, BackupStores stores) {
+      BackendDirectory backends,
+      NameRegistry registry,
+      ChangeLogs logs,
+      BackupStores stores,
+      JobMonitor monitor,
+      TableSizes sizes) {
+    this.monitor = monitor;
     this.stores = stores;
     clock = backends.clock();
     owner = new StoreOwner(registry);
@@ -88,6 +100,7 @@ public final class ContinuousBackups implements AutoCloseable {
             owner::require,
             owner::assignDeployment,
             timelines,
+            sizes,
             UUID.randomUUID().toString(),
             clock);
     poller =
@@ -98,6 +111,13 @@ public final class ContinuousBackups implements AutoCloseable {
             table -> new Archiver(context, table));
     cleaner = new Scheduler(clock, "archive-cleanup", 1);
     cleaner.repeat(this::clean, FIRST_CLEANUP, CLEANUP_INTERVAL);
+    monitor.addSource(baseCopies);
+  }
+
+  private List<LocalJob> baseCopies() {
+    return poller.status().stream()
+        .flatMap(archiver -> archiver.task().baseCopy().stream())
+        .toList();
   }
 
   /** Looks for tables whose setting has changed. Does not block. */
@@ -282,6 +302,7 @@ public final class ContinuousBackups implements AutoCloseable {
 
   @Override
   public void close() {
+    monitor.removeSource(baseCopies);
     poller.close();
     cleaner.close();
   }

@@ -17,6 +17,8 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobHandler.Work;
+import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
@@ -94,32 +96,42 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public BackupSummary verify(String backup, Consumer<Progress> progress) {
-    return run(
-        () -> {
-          Backup found = findAvailable(backup);
-          Instant start = service.now();
-          ItemSource reader = service.open(found.info());
-          try {
-            while (!reader.prepare(TableData.defaultDeadline())) {
-              progress.accept(
-                  new Progress(0, found.info().items(), Duration.between(start, service.now())));
-            }
-          } finally {
-            reader.close();
+    Backup found = run(() -> findAvailable(backup));
+    TableDefinition table = found.info().table();
+    var subject =
+        new LocalJob.Subject("check", "Verification of a backup", table.account(), table.name());
+    return service.monitor().runLocally(subject, job -> run(() -> readAll(found, job, progress)));
+  }
+
+  private BackupSummary readAll(Backup backup, LocalJob job, Consumer<Progress> progress) {
+    Instant start = service.now();
+    Consumer<Work> report =
+        work -> {
+          if (job.isCanceled()) {
+            throw new AdminException("The verification was canceled.");
           }
-          long done = 0;
-          for (int part = 0; part < reader.parts(); part++) {
-            try (ItemSource.Items items = reader.open(part)) {
-              while (items.next() != null) {
-                done++;
-              }
-            }
-            progress.accept(
-                new Progress(
-                    done, reader.estimatedItems(), Duration.between(start, service.now())));
-          }
-          return summarize(found);
-        });
+          job.report(work, 0);
+          progress.accept(
+              new Progress(work.done(), work.total(), Duration.between(start, service.now())));
+        };
+    ItemSource reader = service.open(backup.info());
+    try {
+      while (!reader.prepare(TableData.defaultDeadline())) {
+        report.accept(new Work(0, backup.info().items()));
+      }
+    } finally {
+      reader.close();
+    }
+    long done = 0;
+    for (int part = 0; part < reader.parts(); part++) {
+      try (ItemSource.Items items = reader.open(part)) {
+        while (items.next() != null) {
+          done++;
+        }
+      }
+      report.accept(new Work(done, reader.estimatedItems()));
+    }
+    return summarize(backup);
   }
 
   @Override

@@ -38,7 +38,7 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = {Jobs.class, MetricSource.class})
 public final class JobAdmin implements Jobs, MetricSource {
-  private static final Duration HISTORY = Duration.ofDays(1);
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
@@ -47,8 +47,56 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   private final JobMonitor monitor;
 
-  /** A job in the queue of its kind. */
-  private record Found(JobKind kind, Job job) {}
+  /**
+   * A job that an operator has named. Its methods block, and fail like those of {@link JobMonitor}.
+   */
+  private interface Handle {
+    /** Reads the latest state. Unlike a listing, this fails rather than guess an outcome. */
+    JobSummary read();
+
+    /** Returns false if the job was no longer running. */
+    boolean cancel();
+
+    String cancelAdvice();
+  }
+
+  private record QueuedHandle(JobMonitor monitor, JobKind kind, Job job) implements Handle {
+    @Override
+    public JobSummary read() {
+      JobReport report = monitor.find(job.id()).orElseThrow(() -> notFound(job.id()));
+      return kind.describe(report).summarize(report);
+    }
+
+    @Override
+    public boolean cancel() {
+      try (Lease<CoordinationStore> store = monitor.registry().lease()) {
+        return kind.cancel(job, store.service().jobs());
+      }
+    }
+
+    @Override
+    public String cancelAdvice() {
+      return kind.cancelAdvice(job);
+    }
+  }
+
+  private record LocalHandle(LocalJob job) implements Handle {
+    @Override
+    public JobSummary read() {
+      return job.summarize();
+    }
+
+    @Override
+    public boolean cancel() {
+      job.cancel();
+      return true;
+    }
+
+    @Override
+    public String cancelAdvice() {
+      return "Jobs of its kind cannot be canceled.";
+    }
+  }
 
   @Activate
   public JobAdmin(@Reference JobMonitor monitor) {
@@ -61,12 +109,11 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   @Override
   public List<JobSummary> list() {
-    return run(
-        () ->
-            monitor.kinds().stream()
-                .flatMap(kind -> list(kind).stream())
-                .sorted(Comparator.comparing(JobSummary::startedAt).thenComparing(JobSummary::id))
-                .toList());
+    List<JobSummary> jobs = new ArrayList<>();
+    monitor.kinds().forEach(kind -> jobs.addAll(run(() -> list(kind))));
+    monitor.localJobs().forEach(job -> jobs.add(job.summarize()));
+    jobs.sort(Comparator.comparing(JobSummary::startedAt).thenComparing(JobSummary::id));
+    return jobs;
   }
 
   private Collection<JobSummary> list(JobKind kind) {
@@ -76,7 +123,7 @@ public final class JobAdmin implements Jobs, MetricSource {
       byId.put(job.id(), job);
     }
     // Read second, so that a job which ends meanwhile is not missed.
-    Instant since = monitor.registry().clock().instant().minus(HISTORY);
+    Instant since = monitor.registry().clock().instant().minus(JobMonitor.HISTORY);
     for (JobDescription ended : kind.history(since)) {
       JobSummary job = ended.summarize();
       byId.put(job.id(), job);
@@ -123,10 +170,10 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   @Override
   public JobSummary await(String id, Predicate<JobSummary> keepWaiting) {
-    Found found = find(id);
+    Handle found = find(id);
     Deadline nextReport = Deadline.after(REPORT_INTERVAL);
     while (true) {
-      JobSummary job = read(id, found);
+      JobSummary job = run(found::read);
       if (!job.stage().isInProgress()) {
         return job;
       }
@@ -144,42 +191,31 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   @Override
   public void cancel(String id) {
-    Found found = find(id);
-    JobSummary job = read(id, found);
+    Handle found = find(id);
+    JobSummary job = run(found::read);
     if (!job.finished() && !job.actions().contains(JobAction.CANCEL)) {
-      throw new AdminException(
-          "Job " + id + " was not canceled. " + found.kind().cancelAdvice(found.job()));
+      throw new AdminException("Job " + id + " was not canceled. " + found.cancelAdvice());
     }
-    if (job.finished() || !run(() -> cancel(found))) {
+    if (job.finished() || !run(found::cancel)) {
       throw new AdminException("Job " + id + " is no longer running; see job:list.");
     }
   }
 
-  private boolean cancel(Found found) {
-    try (Lease<CoordinationStore> store = monitor.registry().lease()) {
-      return found.kind().cancel(found.job(), store.service().jobs());
+  private Handle find(String id) {
+    for (LocalJob job : monitor.localJobs()) {
+      if (job.id().equals(id)) {
+        return new LocalHandle(job);
+      }
     }
-  }
-
-  private Found find(String id) {
     if (ID.matcher(id).matches()) {
       for (JobKind kind : monitor.kinds()) {
         Optional<Job> job = run(() -> monitor.find(kind.queueId(id))).map(JobReport::job);
         if (job.isPresent() && job.get().queue().equals(kind.queue())) {
-          return new Found(kind, job.get());
+          return new QueuedHandle(monitor, kind, job.get());
         }
       }
     }
     throw notFound(id);
-  }
-
-  /** Reads a job's latest state. Unlike a listing, this fails rather than guess an outcome. */
-  private JobSummary read(String id, Found found) {
-    return run(
-        () -> {
-          JobReport report = monitor.find(found.job().id()).orElseThrow(() -> notFound(id));
-          return found.kind().describe(report).summarize(report);
-        });
   }
 
   private static AdminException notFound(String id) {

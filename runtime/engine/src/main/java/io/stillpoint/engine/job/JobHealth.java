@@ -31,16 +31,25 @@ public final class JobHealth implements MetricSource, HealthCheck {
     return monitor.unfinished(kind.queue()).stream().filter(JobReport::isStalled).toList();
   }
 
+  private List<JobSummary> stalledLocally() {
+    return monitor.localJobs().stream()
+        .map(LocalJob::summarize)
+        .filter(JobSummary::stalled)
+        .toList();
+  }
+
+  private static String warning(JobSummary job) {
+    return "The %s job for '%s' is stalled. %s".formatted(job.kind(), job.table(), job.problem());
+  }
+
   @Override
   public Result execute() {
     List<String> warnings = new ArrayList<>();
+    stalledLocally().forEach(job -> warnings.add(warning(job)));
     try {
       for (JobKind kind : monitor.kinds()) {
         for (JobReport report : stalled(kind)) {
-          JobSummary job = JobAdmin.summarize(kind, report);
-          warnings.add(
-              "The %s job for '%s' is stalled. %s"
-                  .formatted(job.kind(), job.table(), report.explain("")));
+          warnings.add(warning(JobAdmin.summarize(kind, report)));
         }
       }
     } catch (StorageException | ServiceException e) {
@@ -53,14 +62,14 @@ public final class JobHealth implements MetricSource, HealthCheck {
 
   @Override
   public List<Metric> metrics() {
-    return monitor.kinds().stream()
-        .map(
-            kind ->
-                new Metric(
-                    "jobs_stalled",
-                    "Jobs without progress for a minute",
-                    Map.of("queue", kind.queue()),
-                    stalled(kind).size()))
-        .toList();
+    List<Metric> metrics = new ArrayList<>();
+    monitor.kinds().forEach(kind -> metrics.add(metric(kind.queue(), stalled(kind).size())));
+    metrics.add(metric("local", stalledLocally().size()));
+    return metrics;
+  }
+
+  private static Metric metric(String queue, int stalled) {
+    return new Metric(
+        "jobs_stalled", "Jobs without progress for a minute", Map.of("queue", queue), stalled);
   }
 }

@@ -5,8 +5,10 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +16,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -24,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows this server's kinds of jobs, and observes their jobs on all servers.
+ * Knows this server's kinds of jobs, and observes their jobs on all servers. Also holds this
+ * server's {@link LocalJob}s.
  *
  * <p>The monitor reads the stored progress of each job, and measures with its own clock how long
  * that stays the same. It therefore needs nothing from the job's owner, which may hang or be gone,
@@ -36,6 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class JobMonitor implements AutoCloseable {
   /** How long a job can go without progress before it counts as stalled. */
   public static final Duration STALL_TIME = Duration.ofMinutes(1);
+
+  /** How long operators see a job after its end. */
+  static final Duration HISTORY = Duration.ofDays(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(JobMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
@@ -51,6 +61,9 @@ public final class JobMonitor implements AutoCloseable {
 
   /** The latest observations, by queue and job ID. */
   private final Map<String, Map<String, Observation>> observations = new ConcurrentHashMap<>();
+
+  private final Collection<LocalJob> localJobs = new ConcurrentLinkedQueue<>();
+  private final Set<Supplier<List<LocalJob>>> localSources = ConcurrentHashMap.newKeySet();
 
   /** A job's count of advances, and the clock's nanoseconds when it was first seen. */
   private record Observation(long advances, long since) {}
@@ -79,7 +92,53 @@ public final class JobMonitor implements AutoCloseable {
     return List.copyOf(kinds.values());
   }
 
+  /**
+   * Runs an operation on the calling thread, and shows it as a job that operators can cancel. The
+   * job fails if the operation throws.
+   *
+   * @param operation reports its progress, and throws once the job {@linkplain LocalJob#isCanceled
+   *     is canceled}
+   */
+  public <T> T runLocally(LocalJob.Subject subject, Function<LocalJob, T> operation) {
+    LocalJob job = new LocalJob(registry.clock(), subject, true);
+    localJobs.add(job);
+    try {
+      T result = operation.apply(job);
+      job.complete();
+      return result;
+    } catch (RuntimeException | Error e) {
+      job.fail(Throwables.message(e));
+      throw e;
+    }
+  }
+
+  /** Shows local jobs that a background task drives. The source must not block. */
+  public void addSource(Supplier<List<LocalJob>> source) {
+    localSources.add(source);
+  }
+
+  public void removeSource(Supplier<List<LocalJob>> source) {
+    localSources.remove(source);
+  }
+
+  /** Returns the local jobs that run or have ended recently. Does not block. */
+  List<LocalJob> localJobs() {
+    return Stream.concat(
+            localJobs.stream(), localSources.stream().flatMap(source -> source.get().stream()))
+        .filter(job -> !job.hasExpired(HISTORY))
+        .toList();
+  }
+
+  static boolean isStall(Duration idle) {
+    return idle.compareTo(STALL_TIME) >= 0;
+  }
+
+  static String describeStall(Duration idle) {
+    return "No progress for " + idle.toMinutes() + " min.";
+  }
+
   private void poll() {
+    localJobs.removeIf(job -> job.hasExpired(HISTORY));
     try {
       kinds.keySet().forEach(this::unfinished);
     } catch (RuntimeException e) {

@@ -20,7 +20,7 @@ public record JobReport(
 
   /** Returns whether the job has made no progress for {@link JobMonitor#STALL_TIME}. */
   public boolean isStalled() {
-    return idle.compareTo(JobMonitor.STALL_TIME) >= 0;
+    return JobMonitor.isStall(idle);
   }
 
   /**
@@ -35,11 +35,10 @@ public record JobReport(
     if (!isStalled()) {
       return cause;
     }
-    return "No progress for %d min. %s"
-        .formatted(
-            idle.toMinutes(),
-            cause.isEmpty()
-                ? "It has reported no error; its last owner is " + job.owner() + "."
-                : cause);
+    return JobMonitor.describeStall(idle)
+        + " "
+        + (cause.isEmpty()
+            ? "It has reported no error; its last owner is " + job.owner() + "."
+            : cause);
   }
 }

@@ -22,6 +22,9 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.Throttle;
+import io.stillpoint.engine.job.JobHandler.Work;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.io.IOException;
@@ -51,6 +54,7 @@ public final class SnapshotAdmin implements Snapshots {
   private final BackendDirectory backends;
   private final SnapshotDirectory directory;
   private final SnapshotSource source;
+  private final JobMonitor jobs;
   private volatile PartialFiles partialFiles = new PartialFiles(null);
 
   /** Each export holds the read lock, which lets shutdown wait for all of them. */
@@ -60,7 +64,9 @@ public final class SnapshotAdmin implements Snapshots {
   public SnapshotAdmin(
       @Reference BackendDirectory backends,
       @Reference SnapshotSource source,
-      @Reference SnapshotDirectory directory) {
+      @Reference SnapshotDirectory directory,
+      @Reference JobMonitor jobs) {
+    this.jobs = jobs;
     this.backends = backends;
     this.source = source;
     this.directory = directory;
@@ -133,15 +139,30 @@ public final class SnapshotAdmin implements Snapshots {
 
   @Override
   public ExportSummary export(ExportRequest request, Predicate<ExportSummary> progress) {
-    return partialFiles.whileWriting(request.file(), () -> runExport(request, progress));
+    if (request.file() != null) {
+      requireNewFile(request.file());
+    }
+    var subject =
+        new LocalJob.Subject("export", "Export to a file", request.account(), request.table());
+    return jobs.runLocally(subject, job -> runAsJob(request, progress, job));
+  }
+
+  private ExportSummary runAsJob(
+      ExportRequest request, Predicate<ExportSummary> progress, LocalJob job) {
+    Predicate<ExportSummary> goesOn =
+        sofar -> {
+          job.report(new Work(sofar.items(), 0), sofar.bytes());
+          return !job.isCanceled() && progress.test(sofar);
+        };
+    ExportSummary result =
+        partialFiles.whileWriting(request.file(), () -> runExport(request, goesOn));
+    job.report(new Work(result.items(), 0), result.bytes());
+    return result;
   }
 
   private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> progress) {
     String table = request.table();
     Path file = request.file();
-    if (file != null) {
-      requireNewFile(file);
-    }
     exporting.readLock().lock();
     try (OpenSnapshot snapshot = open(request)) {
       LongPredicate onProgress = bytes -> progress.test(summary(snapshot, bytes));

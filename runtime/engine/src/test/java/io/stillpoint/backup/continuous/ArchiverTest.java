@@ -26,6 +26,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -151,6 +152,7 @@ class ArchiverTest {
                 store -> {},
                 () -> "deployment",
                 new KnownTimelines(backends, registry),
+                new TableSizes(backends, task -> {}),
                 "server",
                 clock),
             TABLE);

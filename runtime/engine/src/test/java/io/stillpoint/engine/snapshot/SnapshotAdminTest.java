@@ -1,5 +1,9 @@
 package io.stillpoint.engine.snapshot;
 
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.admin.JobState.Stage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,6 +30,7 @@ import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
@@ -85,8 +90,10 @@ class SnapshotAdminTest {
   private final BackendDirectory backends = new BackendDirectory(true);
   private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
   private final SnapshotDirectory directory = new SnapshotDirectory(backends);
+  private final JobMonitor jobs = new JobMonitor(registry);
   private final SnapshotAdmin snapshots =
-      new SnapshotAdmin(backends, new SnapshotSource(backends, registry, directory), directory);
+      new SnapshotAdmin(
+          backends, new SnapshotSource(backends, registry, directory), directory, jobs);
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private TestBackend backend;
 
@@ -101,6 +108,7 @@ class SnapshotAdminTest {
 
   @AfterEach
   void closeBackend() {
+    jobs.close();
     threads.shutdownNow();
     snapshots.close();
     backends.close();
@@ -361,6 +369,21 @@ class SnapshotAdminTest {
     assertTrue(rate < 520, "expected at most 500 items/s, got " + rate);
     assertEquals(List.of(), files());
     assertEquals(1, backend.storage().limits().freePermits());
+  }
+
+  @Test
+  void listsExportAsJobThatCanBeCanceled() throws Exception {
+    table("Numbers", 3000);
+    Jobs admin = new JobAdmin(jobs);
+    assertThrows(AdminException.class, () -> snapshots.export(new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false),
+        progress -> {
+          JobSummary running = admin.list().get(0);
+          assertEquals(progress.items(), running.progress().done());
+          admin.cancel(running.id());
+          return true;
+        }));
+    assertEquals(Stage.CANCELED, admin.list().get(0).stage());
+    assertEquals(List.of(), files());
   }
 
   @Test

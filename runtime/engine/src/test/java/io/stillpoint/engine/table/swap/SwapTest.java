@@ -659,7 +659,8 @@ class SwapTest {
               new SnapshotAdmin(
                       server.backends,
                       new SnapshotSource(server.backends, server.context.registry(), snapshots),
-                      snapshots)
+                      snapshots,
+                      server.monitor)
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);
         });
     swap("Music");

@@ -1,0 +1,185 @@
+package io.stillpoint.console.web;
+
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.job.JobMonitor;
+import java.util.List;
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.support.concurrent.Wait;
+import java.util.Optional;
+import io.stillpoint.engine.job.JobRunner;
+import java.util.Map;
+import io.stillpoint.engine.job.JobDescription;
+import java.time.Duration;
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.time.EngineClock;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import io.stillpoint.engine.job.JobHealth;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.api.coordination.Job;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.console.TestShell;
+import io.stillpoint.console.output.Json;
+import io.stillpoint.sqlite.Settings;
+import io.stillpoint.sqlite.SqliteInstance;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.apache.felix.hc.api.Result;
+
+/**
+ * Adds a kind of job in one class, and finds it in the shell, the web console, the metrics and the
+ * health check. Everything else is the server's own code, on a real metadata store.
+ */
+@Tag("OPS-3")
+@Tag("OPS-7")
+@Timeout(60)
+class NewJobKindTest {
+  private static final String ID = "sheep/1";
+  private static final Map<String, Object> SERVING = Map.of(BackendProperties.INSTANCE, "local", BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION, BackendProperties.STATUS, "SERVING");
+
+  /** Counts to ten, but only as far as the test allows. */
+  private static final class Counting implements JobKind {
+    private enum State implements JobState { COUNTING }
+
+    volatile int allowed = 4;
+
+    @Override
+    public String queue() {
+      return "counting";
+    }
+
+    @Override
+    public JobDescription describe(JobReport report) {
+      return new JobDescription("count", "Counting sheep", State.COUNTING).table("000000000000", report.job().payload().utf8()).actions(List.of(JobAction.CANCEL));
+    }
+
+    @Override
+    public JobHandler resume(Job job) {
+      return new JobHandler() {
+        private int count = job.progress().isEmpty() ? 0 : Integer.parseInt(job.progress().utf8());
+
+        @Override
+        public Step step() {
+          if (count == 10) {
+            return new Step.Done(Bytes.EMPTY);
+          }
+          return count < allowed ? new Step.More(Bytes.utf8(Integer.toString(++count))) : new Step.Throttled(Duration.ofMillis(10));
+        }
+
+        @Override
+        public Work work() {
+          return new Work(count, 10);
+        }
+      };
+    }
+  }
+
+  private static final class SkippingClock extends EngineClock {
+    volatile Duration skipped = Duration.ZERO;
+
+    @Override
+    public long nanoTime() {
+      return super.nanoTime() + skipped.toNanos();
+    }
+  }
+
+  private final Counting kind = new Counting();
+  private final SkippingClock clock = new SkippingClock();
+  private final BackendDirectory backends = new BackendDirectory(true, clock);
+  private final JobMonitor monitor = new JobMonitor(NameRegistry.on(backends, () -> "local"));
+  private final JobAdmin jobs = new JobAdmin(monitor);
+  private final JobHealth health = new JobHealth(monitor);
+  private final TestShell shell = new TestShell(jobs);
+  private SqliteInstance database;
+  private JobRunner runner;
+
+  @BeforeEach
+  void startJob(@TempDir Path folder) throws InterruptedException {
+    CountDownLatch serving = new CountDownLatch(1);
+    database = SqliteInstance.start(Settings.file("local", folder.resolve("local.db")), (status, reason) -> { if (status == InstanceStatus.SERVING) { serving.countDown(); } });
+    serving.await();
+    backends.services().addStorage(database.storage(), SERVING);
+    backends.services().addCoordination(database.coordination(), SERVING);
+    runner = new JobRunner(monitor, kind, new Scheduler(clock, "counting", 1), Duration.ofSeconds(3));
+    runner.submit("sheep", Bytes.utf8("Flock"));
+    assertTrue(Wait.until(Deadline.after(Duration.ofSeconds(30)), Duration.ofMillis(10), () -> jobs.list().stream().anyMatch(job -> job.progress().done() == 4)));
+  }
+
+  @AfterEach
+  void stop() {
+    runner.close();
+    monitor.close();
+    backends.close();
+    database.close();
+  }
+
+  @Test
+  void appearsInShell() {
+    shell.assertPrints("job:list", "sheep/1 count Flock counting");
+    shell.assertPrints("job:list", "40% of 10 items");
+
+    kind.allowed = 10;
+
+    shell.assertPrints("job:wait " + ID, "sheep/1 count Flock completed");
+  }
+
+  @Test
+  void canBeCanceled() {
+    shell.run("job:cancel " + ID);
+
+    assertEquals("The count of 'Flock' did not complete: It is canceled.", shell.assertFails("job:wait " + ID).getMessage());
+    assertEquals("Job sheep/1 is no longer running; see job:list.", shell.assertFails("job:cancel " + ID).getMessage());
+  }
+
+  @Test
+  void appearsInWebConsole() {
+    StatusApi api = new StatusApi();
+    api.jobService = Optional.of(jobs);
+
+    JsonNode job = Json.read(Json.write(api.read("jobs", null))).path(0);
+
+    assertEquals("Counting sheep", job.path("title").asText());
+    assertEquals("COUNTING", job.path("state").asText());
+    assertEquals("RUNNING", job.path("stage").asText());
+    assertEquals("false", job.path("finished").toString());
+    assertEquals(4, job.at("/progress/done").asInt());
+    assertEquals(10, job.at("/progress/total").asInt());
+    assertEquals("[\"CANCEL\"]", job.path("actions").toString());
+  }
+
+  @Test
+  void appearsInMetricsAndHealth() {
+    assertEquals(1, valueOf(jobs.metrics(), Map.of("kind", "count", "state", "COUNTING")));
+    assertEquals(0, valueOf(health.metrics(), Map.of("queue", "counting")));
+    assertTrue(health.execute().isOk());
+
+    clock.skipped = JobMonitor.STALL_TIME;
+
+    Result result = health.execute();
+    assertEquals(Result.Status.WARN, result.getStatus());
+    assertTrue(result.toString().contains("The count job for 'Flock' is stalled."), result::toString);
+    assertEquals(1, valueOf(health.metrics(), Map.of("queue", "counting")));
+    shell.assertPrints("job:list", "No progress for 1 min.");
+  }
+
+  private static double valueOf(List<Metric> metrics, Map<String, String> labels) {
+    return metrics.stream().filter(metric -> metric.labels().equals(labels)).findAny().orElseThrow().value();
+  }
+}

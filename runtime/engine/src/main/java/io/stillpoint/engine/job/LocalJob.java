@@ -1,0 +1,129 @@
+package io.stillpoint.engine.job;
+
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.time.EngineClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A long operation that is in no queue, because no other server could resume it from there. An
+ * export to a file on this server is one. Its code reports to this object, and operators see it
+ * like any other job, but only on this server and until it restarts. Thread-safe.
+ */
+public final class LocalJob {
+  private final String id = "local-%08x".formatted(ThreadLocalRandom.current().nextInt());
+  private final EngineClock clock;
+  private final Subject subject;
+  private final boolean cancelable;
+  private final Instant startedAt;
+  private final long startNanos;
+
+  // These fields are guarded by this object.
+  private Stage stage = Stage.RUNNING;
+  private Progress progress = Progress.NONE;
+  private long bytes;
+  private Problem problem = Problem.NONE;
+  private boolean cancelRequested;
+
+  /** The clock's nanoseconds when the job last advanced or ended. */
+  private long changedNanos;
+
+  /** What a job does. {@link JobSummary} explains the components. */
+  public record Subject(String kind, String title, String account, String table) {}
+
+  /**
+   * Creates a running job. Operators see it once the {@link JobMonitor} has it.
+   *
+   * @param cancelable whether the job's code calls {@link #isCanceled}
+   */
+  public LocalJob(EngineClock clock, Subject subject, boolean cancelable) {
+    this.clock = clock;
+    this.subject = subject;
+    this.cancelable = cancelable;
+    startedAt = clock.instant();
+    startNanos = clock.nanoTime();
+    changedNanos = startNanos;
+  }
+
+  /**
+   * Records how far the job has come. It stalls unless the amount done keeps changing.
+   *
+   * @param itemBytes the DynamoDB size of the processed items, or 0 if it is not measured
+   */
+  public synchronized void report(JobHandler.Work work, long itemBytes) {
+    long now = clock.nanoTime();
+    if (work.done() != progress.done()) {
+      changedNanos = now;
+    }
+    progress = new Progress(work.done(), work.total(), Duration.ofNanos(now - startNanos));
+    bytes = itemBytes;
+  }
+
+  /** Returns whether an operator has asked the job to stop. */
+  public synchronized boolean isCanceled() {
+    return cancelRequested;
+  }
+
+  /** Records that the job has done all its work. */
+  public synchronized void complete() {
+    end(Stage.COMPLETED, Problem.NONE);
+  }
+
+  /** Records that the job has ended early, for a reason that only operators read. */
+  synchronized void fail(String reason) {
+    if (cancelRequested) {
+      end(Stage.CANCELED, Problem.forOperator(Problem.Code.CANCELED, reason));
+    } else {
+      end(Stage.FAILED, Problem.forOperator(Problem.Code.FAILURE, reason));
+    }
+  }
+
+  private void end(Stage outcome, Problem reason) {
+    stage = outcome;
+    problem = reason;
+    progress = new Progress(progress.done(), 0, progress.elapsed());
+    changedNanos = clock.nanoTime();
+  }
+
+  String id() {
+    return id;
+  }
+
+  synchronized void cancel() {
+    cancelRequested = true;
+  }
+
+  /** Returns whether the job finished longer ago than the given time. */
+  synchronized boolean hasExpired(Duration retention) {
+    return stage.isFinished() && sinceLastChange().compareTo(retention) > 0;
+  }
+
+  private Duration sinceLastChange() {
+    return Duration.ofNanos(clock.nanoTime() - changedNanos);
+  }
+
+  synchronized JobSummary summarize() {
+    Duration idle = stage.isFinished() ? Duration.ZERO : sinceLastChange();
+    boolean stalled = JobMonitor.isStall(idle);
+    return new JobSummary(
+        id,
+        subject.kind(),
+        subject.title(),
+        subject.account(),
+        subject.table(),
+        stage,
+        stalled,
+        progress,
+        bytes,
+        startedAt,
+        stalled ? JobMonitor.describeStall(idle) : problem.operatorText(),
+        problem.code(),
+        cancelable && !stage.isFinished() ? List.of(JobAction.CANCEL) : List.of());
+  }
+}
