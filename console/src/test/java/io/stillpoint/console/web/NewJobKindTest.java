@@ -1,47 +1,47 @@
 package io.stillpoint.console.web;
 
-import io.stillpoint.engine.admin.JobState;
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.job.JobAdmin;
-import io.stillpoint.engine.job.JobHandler;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.job.JobMonitor;
-import java.util.List;
-import io.stillpoint.api.backend.BackendProperties;
-import io.stillpoint.support.concurrent.Wait;
-import java.util.Optional;
-import io.stillpoint.engine.job.JobRunner;
-import java.util.Map;
-import io.stillpoint.engine.job.JobDescription;
-import java.time.Duration;
-import io.stillpoint.engine.admin.Metric;
-import io.stillpoint.api.backend.InstanceStatus;
-import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.engine.time.Scheduler;
-import io.stillpoint.engine.job.JobKind;
-import io.stillpoint.engine.job.JobReport;
-import io.stillpoint.engine.time.EngineClock;
-import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
-import io.stillpoint.engine.job.JobHealth;
-import io.stillpoint.engine.admin.JobAction;
-import io.stillpoint.api.coordination.Job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.console.TestShell;
 import io.stillpoint.console.output.Json;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.Metric;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.job.JobDescription;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobHealth;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
+import io.stillpoint.support.concurrent.Wait;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.apache.felix.hc.api.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.apache.felix.hc.api.Result;
 
 /**
  * Adds a kind of job in one class, and finds it in the shell, the web console, the metrics and the
@@ -52,11 +52,20 @@ import org.apache.felix.hc.api.Result;
 @Timeout(60)
 class NewJobKindTest {
   private static final String ID = "sheep/1";
-  private static final Map<String, Object> SERVING = Map.of(BackendProperties.INSTANCE, "local", BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION, BackendProperties.STATUS, "SERVING");
+  private static final Map<String, Object> SERVING =
+      Map.of(
+          BackendProperties.INSTANCE,
+          "local",
+          BackendProperties.CONTRACT,
+          BackendProperties.CONTRACT_VERSION,
+          BackendProperties.STATUS,
+          "SERVING");
 
   /** Counts to ten, but only as far as the test allows. */
   private static final class Counting implements JobKind {
-    private enum State implements JobState { COUNTING }
+    private enum State implements JobState {
+      COUNTING
+    }
 
     volatile int allowed = 4;
 
@@ -67,7 +76,9 @@ class NewJobKindTest {
 
     @Override
     public JobDescription describe(JobReport report) {
-      return new JobDescription("count", "Counting sheep", State.COUNTING).table("000000000000", report.job().payload().utf8()).actions(List.of(JobAction.CANCEL));
+      return new JobDescription("count", "Counting sheep", State.COUNTING)
+          .table("000000000000", report.job().payload().utf8())
+          .actions(List.of(JobAction.CANCEL));
     }
 
     @Override
@@ -80,7 +91,9 @@ class NewJobKindTest {
           if (count == 10) {
             return new Step.Done(Bytes.EMPTY);
           }
-          return count < allowed ? new Step.More(Bytes.utf8(Integer.toString(++count))) : new Step.Throttled(Duration.ofMillis(10));
+          return count < allowed
+              ? new Step.More(Bytes.utf8(Integer.toString(++count)))
+              : new Step.Throttled(Duration.ofMillis(10));
         }
 
         @Override
@@ -113,13 +126,25 @@ class NewJobKindTest {
   @BeforeEach
   void startJob(@TempDir Path folder) throws InterruptedException {
     CountDownLatch serving = new CountDownLatch(1);
-    database = SqliteInstance.start(Settings.file("local", folder.resolve("local.db")), (status, reason) -> { if (status == InstanceStatus.SERVING) { serving.countDown(); } });
+    database =
+        SqliteInstance.start(
+            Settings.file("local", folder.resolve("local.db")),
+            (status, reason) -> {
+              if (status == InstanceStatus.SERVING) {
+                serving.countDown();
+              }
+            });
     serving.await();
     backends.services().addStorage(database.storage(), SERVING);
     backends.services().addCoordination(database.coordination(), SERVING);
-    runner = new JobRunner(monitor, kind, new Scheduler(clock, "counting", 1), Duration.ofSeconds(3));
+    runner =
+        new JobRunner(monitor, kind, new Scheduler(clock, "counting", 1), Duration.ofSeconds(3));
     runner.submit("sheep", Bytes.utf8("Flock"));
-    assertTrue(Wait.until(Deadline.after(Duration.ofSeconds(30)), Duration.ofMillis(10), () -> jobs.list().stream().anyMatch(job -> job.progress().done() == 4)));
+    assertTrue(
+        Wait.until(
+            Deadline.after(Duration.ofSeconds(30)),
+            Duration.ofMillis(10),
+            () -> jobs.list().stream().anyMatch(job -> job.progress().done() == 4)));
   }
 
   @AfterEach
@@ -144,8 +169,12 @@ class NewJobKindTest {
   void canBeCanceled() {
     shell.run("job:cancel " + ID);
 
-    assertEquals("The count of 'Flock' did not complete: It is canceled.", shell.assertFails("job:wait " + ID).getMessage());
-    assertEquals("Job sheep/1 is no longer running; see job:list.", shell.assertFails("job:cancel " + ID).getMessage());
+    assertEquals(
+        "The count of 'Flock' did not complete: It is canceled.",
+        shell.assertFails("job:wait " + ID).getMessage());
+    assertEquals(
+        "Job sheep/1 is no longer running; see job:list.",
+        shell.assertFails("job:cancel " + ID).getMessage());
   }
 
   @Test
@@ -174,12 +203,17 @@ class NewJobKindTest {
 
     Result result = health.execute();
     assertEquals(Result.Status.WARN, result.getStatus());
-    assertTrue(result.toString().contains("The count job for 'Flock' is stalled."), result::toString);
+    assertTrue(
+        result.toString().contains("The count job for 'Flock' is stalled."), result::toString);
     assertEquals(1, valueOf(health.metrics(), Map.of("queue", "counting")));
     shell.assertPrints("job:list", "No progress for 1 min.");
   }
 
   private static double valueOf(List<Metric> metrics, Map<String, String> labels) {
-    return metrics.stream().filter(metric -> metric.labels().equals(labels)).findAny().orElseThrow().value();
+    return metrics.stream()
+        .filter(metric -> metric.labels().equals(labels))
+        .findAny()
+        .orElseThrow()
+        .value();
   }
 }

@@ -13,6 +13,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -24,6 +26,7 @@ import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
@@ -348,6 +351,14 @@ class MigrationTest {
             "{'Statements':[{'Statement':'DELETE FROM Orders WHERE k = 1'}]}"));
     assertEquals(0, compare().differences(), "[BKP-10/ttl]");
     assertEquals(List.of(), target.engine.backends.budget().holders("local"));
+    JobSummary job =
+        new JobAdmin(target.engine.jobs)
+            .list().stream()
+                .filter(each -> each.kind().equals("migration"))
+                .findAny()
+                .orElseThrow();
+    assertEquals(Migrations.State.FOLLOWING, job.state());
+    assertTrue(job.actions().contains(JobAction.FINISH));
 
     assertEquals(Migrations.State.FINISHED, finish().state());
 

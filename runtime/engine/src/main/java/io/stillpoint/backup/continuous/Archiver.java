@@ -1,6 +1,5 @@
 package io.stillpoint.backup.continuous;
 
-import io.stillpoint.engine.catalog.TableHandle;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.storage.Expectation;
@@ -9,7 +8,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.Throttle;
-import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.TablePoller;

@@ -1,8 +1,7 @@
 package io.stillpoint.backup.continuous;
 
-import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.LocalJob;

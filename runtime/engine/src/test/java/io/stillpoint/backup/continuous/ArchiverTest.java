@@ -173,6 +173,7 @@ class ArchiverTest {
         Optional.empty(),
         archiver.published().orElseThrow().window(clock.instant()),
         "[DDB-6/base]");
+    assertTrue(archiver.baseCopy().isPresent(), "an unfinished base copy is shown as a job");
     write(0, null);
     write(1, "after its copy");
     write(18, null);

@@ -1,9 +1,5 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.engine.admin.JobSummary;
-import io.stillpoint.engine.admin.Jobs;
-import io.stillpoint.engine.job.JobAdmin;
-import io.stillpoint.engine.admin.JobState.Stage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,12 +20,16 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ItemEntry;
@@ -375,13 +375,17 @@ class SnapshotAdminTest {
   void listsExportAsJobThatCanBeCanceled() throws Exception {
     table("Numbers", 3000);
     Jobs admin = new JobAdmin(jobs);
-    assertThrows(AdminException.class, () -> snapshots.export(new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false),
-        progress -> {
-          JobSummary running = admin.list().get(0);
-          assertEquals(progress.items(), running.progress().done());
-          admin.cancel(running.id());
-          return true;
-        }));
+    assertThrows(
+        AdminException.class,
+        () ->
+            snapshots.export(
+                new ExportRequest(ACCOUNT, "Numbers", folder.resolve("a"), 500, false, false),
+                progress -> {
+                  JobSummary running = admin.list().get(0);
+                  assertEquals(progress.items(), running.progress().done());
+                  admin.cancel(running.id());
+                  return true;
+                }));
     assertEquals(Stage.CANCELED, admin.list().get(0).stage());
     assertEquals(List.of(), files());
   }

@@ -22,11 +22,16 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.snapshot.SnapshotAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.testing.TestBackend;
@@ -432,6 +437,36 @@ class SwapTest {
             space,
             List.of(new Entry(key, WriteId.fresh(), value)),
             Deadline.after(SwapServer.TIMEOUT));
+  }
+
+  @Test
+  @Tag("OPS-3")
+  void showsSwapAsJobWithItsOutcome() {
+    server.createWithItems("Music");
+    Jobs jobs = new JobAdmin(server.monitor);
+    CompletableFuture<JobSummary> listed = new CompletableFuture<>();
+    runOnceAt(
+        SwapStep.VERIFIED,
+        "Music",
+        () -> {
+          listed.complete(jobs.list().get(0));
+          server.swaps.abort(SwapServer.ACCOUNT, List.of("Music"));
+        });
+    swap("Music");
+    server.awaitState("Music", "ENDED");
+    JobSummary aborted = listed.join();
+    assertEquals("Swap to right", aborted.title());
+    assertEquals(List.of(JobAction.ABORT), aborted.actions());
+    assertEquals(Stage.CANCELED, jobs.await(aborted.id(), job -> true).stage());
+
+    CompletableFuture<String> second = new CompletableFuture<>();
+    runOnceAt(SwapStep.VERIFIED, "Music", () -> second.complete(jobs.list().get(0).id()));
+    swap("Music");
+    assertEquals(
+        List.of(JobAction.BACK, JobAction.FINISH),
+        server.awaitState("Music", "CUT_OVER").actions());
+    assertEquals(Stage.COMPLETED, jobs.await(second.join(), job -> true).stage());
+    assertEquals(Stage.CANCELED, jobs.await(aborted.id(), job -> true).stage());
   }
 
   @Test
