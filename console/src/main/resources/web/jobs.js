@@ -9,7 +9,6 @@ import { badge, bar, caption, card, chip, el, empty, paged, problem, table, tabl
 const PAGE_SIZE = 20;
 const RECENT_MILLIS = 600_000;
 
-
 const stateOf = (job) => {
   if (job.stalled) return badge('STALLED');
   return badge(job.stage === 'COMPLETED' && job.problemCode !== 'NONE' ? 'WARNING' : job.state);
@@ -72,7 +71,8 @@ function jobRow(job) {
 
 /** Lists the open swaps and jobs that pass a test, and the last ended job if it is recent or failed. May be null. */
 export function recentJobs(test) {
-  const jobs = use('jobs').data?.filter(test) ?? [];
+  const isRoutine = (job) => job.stage === 'CONTINUOUS' && !job.problem;
+  const jobs = use('jobs').data?.filter((job) => test(job) && !isRoutine(job)) ?? [];
   const last = jobs.findLast((job) => job.finished);
   const matters = last && (last.stage === 'FAILED' || Date.now() - Date.parse(last.startedAt) < RECENT_MILLIS);
   const swaps = use('swaps').data ?? [];
