@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.IndexStatus;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class RecoveryTest {
         503,
         server.client.send("Scan", "{'TableName':'Music','Limit':1}").status(),
         "[RT-5/fails-closed]");
-    assertEquals("NEEDS_RECOVERY", server.tables.list().get(0).status());
+    assertEquals(TableSummary.Status.NEEDS_RECOVERY, server.tables.list().get(0).status());
   }
 
   private static void assertRejected(String text, Runnable command) {
@@ -157,7 +158,7 @@ class RecoveryTest {
     cluster.restore("local");
     await(
         "the table needs recovery",
-        () -> server.tables.list().get(0).status().equals("NEEDS_RECOVERY"));
+        () -> server.tables.list().get(0).status() == TableSummary.Status.NEEDS_RECOVERY);
     assertEquals(List.of(), server.tables.orphans());
     server.recovery.use(ACCOUNT, TABLE, "right", true, false);
     assertTrue(cluster.second.get(TABLE, 0).contains("after"));

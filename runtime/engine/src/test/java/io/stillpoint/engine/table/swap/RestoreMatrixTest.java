@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.SwapSummary;
+import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
@@ -108,7 +109,7 @@ class RestoreMatrixTest {
       if (acceptsWrites(cluster, "restored")) {
         assertComplete(server, test, writes);
       } else {
-        assertEquals("NEEDS_RECOVERY", server.tables.list().get(0).status());
+        assertEquals(TableSummary.Status.NEEDS_RECOVERY, server.tables.list().get(0).status());
       }
 
       if (test.losesTable()) {
