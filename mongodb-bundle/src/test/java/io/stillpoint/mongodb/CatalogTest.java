@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TransientException;
@@ -18,7 +21,16 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.mongodb.testing.MongoProcess;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.bson.BsonDateTime;
+import org.bson.conversions.Bson;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,5 +118,31 @@ class CatalogTest extends TableFixture {
     SpaceSize size = storage.measure(table.at(), Spaces.ITEMS, deadline());
     assertEquals(15_000, (double) size.entries(), 1_000);
     assertEquals(1_500_000, (double) size.bytes(), 100_000);
+  }
+
+  /**
+   * Writers that moved on to the stripes without a pause would keep the pause from reaching those.
+   */
+  @Test
+  void writerWaitsAtTheStripeThatHasPausedIt() throws InterruptedException {
+    Bson fence = Filters.regex("_id", "^!fence");
+    collection().updateMany(fence, Updates.set("pausedUntil", new BsonDateTime(Long.MAX_VALUE)));
+    Set<String> stripes = ConcurrentHashMap.newKeySet();
+    CountDownLatch attempts = new CountDownLatch(4);
+    onCommand =
+        command -> {
+          Matcher stripe = Pattern.compile("!fence\\d+").matcher(command.toJson());
+          if (command.containsKey("update") && stripe.find()) {
+            stripes.add(stripe.group());
+            attempts.countDown();
+          }
+        };
+
+    CompletableFuture<CommitOutcome> commit = begin(storage, deadline(), insert("a"));
+    assertTrue(attempts.await(20, TimeUnit.SECONDS));
+    assertEquals(1, stripes.size(), stripes::toString);
+
+    collection().updateMany(fence, Updates.unset("pausedUntil"));
+    assertInstanceOf(CommitOutcome.Applied.class, commit.join());
   }
 }

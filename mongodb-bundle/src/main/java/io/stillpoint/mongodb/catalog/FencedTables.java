@@ -31,6 +31,13 @@ public final class FencedTables {
   private final Placements placements;
   private final Map<TableId, TableRecord> cache = new ConcurrentHashMap<>();
 
+  /**
+   * The stripe that last refused a writer of each table. All writers try that one until it admits
+   * them. If they tried others, they would crowd onto the stripes that {@link Fence#pauseWriters}
+   * has not reached yet, and keep it from getting those. Correctness does not depend on this.
+   */
+  private final Map<TableId, String> refusingStripes = new ConcurrentHashMap<>();
+
   /** Chooses stripes. The random start keeps servers from choosing the same ones. */
   private final AtomicInteger sequence = new AtomicInteger(ThreadLocalRandom.current().nextInt());
 
@@ -87,6 +94,7 @@ public final class FencedTables {
     if (cache.size() >= MAX_CACHED) {
       cache.clear();
       placements.clear();
+      refusingStripes.clear();
     }
     cache.put(table.table(), current);
     return current;
@@ -121,13 +129,19 @@ public final class FencedTables {
    */
   public void update(
       Transaction transaction, TableRecord record, String near, List<BsonDocument> statements) {
+    TableId table = record.table().id();
+    String stripe = refusingStripes.get(table);
+    if (stripe == null) {
+      stripe = placements.of(record).stripeNear(near, sequence.getAndIncrement());
+    }
     List<BsonDocument> withFence = new ArrayList<>();
-    withFence.add(
-        Fence.pass(record, placements.of(record).stripeNear(near, sequence.getAndIncrement())));
+    withFence.add(Fence.pass(record, stripe));
     withFence.addAll(statements);
     if (transaction.update(record.collection(), withFence) != withFence.size()) {
+      refusingStripes.putIfAbsent(table, stripe);
       throw invalidate(record);
     }
+    refusingStripes.remove(table, stripe);
   }
 
   private MongoException invalidate(TableRecord record) {
