@@ -72,7 +72,6 @@
 
     <bnd.version>7.4.0</bnd.version>
     <osgi.component.version>1.5.1</osgi.component.version>
-    <osgi.metatype.annotations.version>1.4.1</osgi.metatype.annotations.version>
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.scr.version>2.2.18</felix.scr.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
@@ -238,12 +237,6 @@
         <groupId>org.osgi</groupId>
         <artifactId>org.osgi.service.component.annotations</artifactId>
         <version>${osgi.component.version}</version>
-        <scope>provided</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.osgi</groupId>
-        <artifactId>org.osgi.service.metatype.annotations</artifactId>
-        <version>${osgi.metatype.annotations.version}</version>
         <scope>provided</scope>
       </dependency>
       <dependency>

@@ -36,7 +36,7 @@
                 <property name="files" location="${project.build.outputDirectory}/archetype-resources"/>
                 <delete dir="${files}"/>
                 <copy todir="${files}" encoding="UTF-8">
-                  <fileset dir="${example}" includes="bnd.bnd src/**/*.java"/>
+                  <fileset dir="${example}" includes="bnd.bnd SETTINGS.md src/**/*.java"/>
                   <fileset dir="${example}/template" defaultexcludes="false"/>
                   <filtermapper>
                     <replacestring from="io/stillpoint/vendor/" to=""/>

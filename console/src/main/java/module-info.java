@@ -19,5 +19,4 @@ module io.stillpoint.console {
   requires static org.apache.felix.gogo.runtime;
   requires static org.osgi.service.component;
   requires static org.osgi.service.component.annotations;
-  requires static org.osgi.service.metatype.annotations;
 }

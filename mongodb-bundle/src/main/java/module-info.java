@@ -8,5 +8,4 @@ module io.stillpoint.mongodb {
   requires org.slf4j;
   requires static org.apache.felix.framework;
   requires static org.osgi.service.component.annotations;
-  requires static org.osgi.service.metatype.annotations;
 }

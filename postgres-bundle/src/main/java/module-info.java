@@ -9,5 +9,4 @@ module io.stillpoint.postgres {
   requires static org.apache.felix.framework;
   requires static org.checkerframework.checker.qual;
   requires static org.osgi.service.component.annotations;
-  requires static org.osgi.service.metatype.annotations;
 }

@@ -7,5 +7,4 @@ module io.stillpoint.sqlite {
   requires org.xerial.sqlitejdbc;
   requires static org.apache.felix.framework;
   requires static org.osgi.service.component.annotations;
-  requires static org.osgi.service.metatype.annotations;
 }

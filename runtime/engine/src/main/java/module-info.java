@@ -19,7 +19,6 @@ module io.stillpoint.engine {
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;
-  requires static org.osgi.service.metatype.annotations;
 
   exports io.stillpoint.backup.admin;
   exports io.stillpoint.backup.store;

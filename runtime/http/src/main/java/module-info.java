@@ -13,7 +13,6 @@ module io.stillpoint.http {
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;
-  requires static org.osgi.service.metatype.annotations;
 
   exports io.stillpoint.http;
 }

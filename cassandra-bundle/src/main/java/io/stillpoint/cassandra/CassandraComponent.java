@@ -9,7 +9,6 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs one instance for each {@code etc/io.stillpoint.cassandra-NAME.cfg} file. */
 @Component(
@@ -18,7 +17,6 @@ import org.osgi.service.metatype.annotations.Designate;
     configurationPolicy = ConfigurationPolicy.REQUIRE,
     immediate = true,
     service = {})
-@Designate(ocd = CassandraConfiguration.class, factory = true)
 public final class CassandraComponent extends BackendComponent {
   /** The factory PID. */
   static final String PID = "io.stillpoint.cassandra";
@@ -32,6 +30,7 @@ public final class CassandraComponent extends BackendComponent {
         "cassandra",
         UpdateMode.OVERLAPPING,
         ScanOrder.TOKEN,
+        Settings.SCHEMA,
         (values, dataFolder, listener) ->
             CassandraInstance.start(Settings.parse(values), listener, Interceptor.NONE));
   }

@@ -1,9 +1,18 @@
 package io.stillpoint.cassandra;
 
+import static io.stillpoint.support.config.SettingTypes.flag;
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.secret;
+import static io.stillpoint.support.config.SettingTypes.text;
+
 import io.stillpoint.cassandra.cql.Address;
-import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.time.Duration;
 
 /**
@@ -23,39 +32,95 @@ public record Settings(
     Duration controlPlaneDelay,
     int concurrency)
     implements InstanceSettings {
-  static final int DEFAULT_REPLICATION_FACTOR = 3;
-  static final int DEFAULT_CQL_TABLES = 200;
+  /** The keys of {@code etc/io.stillpoint.cassandra-NAME.cfg}. */
+  public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
 
-  /** Validates the settings. The exception's message names the key and the allowed values. */
-  public Settings {
-    InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
-    InstanceSettings.requireRange("replicationFactor", replicationFactor, 1, 9, "replicas");
-    InstanceSettings.requireRange("cqlTables", cqlTables, 1, 1000, "tables");
-  }
+  private static final Setting<String> CONTACT_POINTS =
+      SCHEMA
+          .declare("contactPoints", text("HOST:PORT,HOST:PORT"))
+          .concealed()
+          .describedAs("The nodes to contact first. The port defaults to 9042.");
+
+  private static final Setting<String> LOCAL_DATACENTER =
+      SCHEMA
+          .declare("localDatacenter", text("the name that nodetool status shows"))
+          .describedAs("The datacenter to use.");
+
+  /** Only an identifier that is safe to use in CQL. */
+  private static final Setting<String> KEYSPACE =
+      SCHEMA
+          .declare(
+              "keyspace",
+              matching(
+                  "(?!system)[a-z][a-z0-9_]{0,47}",
+                  "up to 48 lowercase letters, digits and '_', starting with a letter and not with 'system'"))
+          .describedAs("The keyspace for this instance alone, created if missing.");
+
+  private static final Setting<Integer> REPLICATION_FACTOR =
+      SCHEMA
+          .declare("replicationFactor", integer(1, 9))
+          .defaultsTo(3)
+          .describedAs("The replicas in the local datacenter. It must match an existing keyspace.");
+
+  private static final Setting<String> USER =
+      SCHEMA
+          .declare("user", text("the name of a role"))
+          .defaultsTo("")
+          .describedAs("A role with all permissions on the keyspace. It needs `password`.");
+
+  private static final Setting<SecretReference> PASSWORD =
+      SCHEMA.declare("password", secret()).defaultsTo("").describedAs("The role's password.");
+
+  private static final Setting<Boolean> TLS =
+      SCHEMA
+          .declare("tls", flag())
+          .defaultsTo("false")
+          .describedAs("Uses TLS with the JVM's trusted certificates.");
+
+  private static final Setting<String> TLS_ROOT_CERTIFICATE =
+      SCHEMA
+          .declare("tlsRootCertificate", text("the path of a PEM file"))
+          .defaultsTo("")
+          .describedAs("The trusted certificates. Enables TLS.");
+
+  private static final Setting<Boolean> ALLOW_PERIODIC_COMMIT_LOG =
+      SCHEMA
+          .declare("allowPeriodicCommitLog", flag())
+          .defaultsTo("false")
+          .describedAs(
+              "Accepts that a power failure can lose acknowledged writes, or parts of them.");
+
+  private static final Setting<Integer> CQL_TABLES =
+      SCHEMA
+          .declare("cqlTables", integer(1, 1000))
+          .defaultsTo(200)
+          .describedAs(
+              "The most CQL tables for items and indexes. Further tables and indexes share"
+                  + " them.");
 
   /**
-   * Parses an instance's configuration file.
+   * Parses an instance's configuration.
    *
-   * @throws IllegalArgumentException if a value is invalid
+   * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
-  public static Settings parse(InstanceConfiguration values) {
+  public static Settings parse(SettingValues values) {
     Address address =
         new Address(
-            values.text("contactPoints", ""),
-            values.text("localDatacenter", ""),
-            values.text("keyspace", ""),
-            values.text("user", ""),
-            SecretReference.parse("password", values.text("password", "")),
-            values.flag("tls"),
-            values.text("tlsRootCertificate", ""));
+            values.get(CONTACT_POINTS),
+            values.get(LOCAL_DATACENTER),
+            values.get(KEYSPACE),
+            values.get(USER),
+            values.get(PASSWORD),
+            values.get(TLS),
+            values.get(TLS_ROOT_CERTIFICATE));
     return new Settings(
-        values.instance(),
+        values.get(InstanceKeys.INSTANCE),
         address,
-        values.number("replicationFactor", DEFAULT_REPLICATION_FACTOR),
-        values.flag("allowPeriodicCommitLog"),
-        values.number("cqlTables", DEFAULT_CQL_TABLES),
-        values.millis("controlPlaneDelay", DEFAULT_CONTROL_PLANE_DELAY),
-        values.number("concurrency", DEFAULT_CONCURRENCY));
+        values.get(REPLICATION_FACTOR),
+        values.get(ALLOW_PERIODIC_COMMIT_LOG),
+        values.get(CQL_TABLES),
+        values.get(InstanceKeys.CONTROL_PLANE_DELAY),
+        values.get(InstanceKeys.CONCURRENCY));
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.stillpoint.cassandra;
 
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.cassandra.cql.Interceptor;
-import io.stillpoint.support.config.InstanceConfiguration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,7 @@ public final class CassandraInstances {
     Stream.concat(lines.stream(), Stream.of(more))
         .map(line -> line.split("=", 2))
         .forEach(pair -> values.put(pair[0], pair[1]));
-    return Settings.parse(new InstanceConfiguration(values));
+    return Settings.parse(Settings.SCHEMA.read(values));
   }
 
   /** Starts an instance and waits until it is serving. The caller must close it. */

@@ -9,7 +9,6 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs one instance for each {@code etc/io.stillpoint.mongodb-NAME.cfg} file. */
 @Component(
@@ -18,7 +17,6 @@ import org.osgi.service.metatype.annotations.Designate;
     configurationPolicy = ConfigurationPolicy.REQUIRE,
     immediate = true,
     service = {})
-@Designate(ocd = MongoConfiguration.class, factory = true)
 public final class MongoComponent extends BackendComponent {
   /** The factory PID. */
   static final String PID = "io.stillpoint.mongodb";
@@ -32,6 +30,7 @@ public final class MongoComponent extends BackendComponent {
         "mongodb",
         UpdateMode.OVERLAPPING,
         ScanOrder.KEY,
+        Settings.SCHEMA,
         (values, dataFolder, listener) ->
             MongoInstance.start(Settings.parse(values), listener, StepListener.NONE));
   }

@@ -1,9 +1,17 @@
 package io.stillpoint.mongodb;
 
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.secret;
+import static io.stillpoint.support.config.SettingTypes.text;
+
 import io.stillpoint.mongodb.database.Address;
-import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.time.Duration;
 
 /**
@@ -22,42 +30,83 @@ public record Settings(
     Duration controlPlaneDelay,
     int concurrency)
     implements InstanceSettings {
-  static final int DEFAULT_PERMITS = 4;
+  /** The keys of {@code etc/io.stillpoint.mongodb-NAME.cfg}. */
+  public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
+
+  private static final Setting<String> URI =
+      SCHEMA
+          .declare("uri", text("mongodb://HOST:PORT,HOST:PORT/?replicaSet=NAME"))
+          .concealed()
+          .describedAs(
+              "The connection string of the replica set or the routers, without credentials."
+                  + " The only supported compressor is `zlib`.");
+
+  private static final Setting<String> DATABASE =
+      SCHEMA
+          .declare(
+              "database",
+              matching(
+                  "(?!(admin|config|local)$)[A-Za-z0-9_-]{1,63}",
+                  "1 to 63 letters, digits, '-' and '_', and not admin, config or local"))
+          .describedAs(
+              "The database for this instance alone, created if missing. A name in `uri`"
+                  + " does not replace this key.");
+
+  private static final Setting<String> USER =
+      SCHEMA
+          .declare("user", text("the name of a user"))
+          .defaultsTo("")
+          .describedAs("A user with the `readWrite` role on the database. It needs `password`.");
+
+  private static final Setting<SecretReference> PASSWORD =
+      SCHEMA.declare("password", secret()).defaultsTo("").describedAs("The user's password.");
+
+  private static final Setting<String> AUTH_DATABASE =
+      SCHEMA
+          .declare("authDatabase", text("the name of a database"))
+          .defaultsTo("admin")
+          .describedAs("The database in which the user is defined.");
+
+  private static final Setting<String> TLS_ROOT_CERTIFICATE =
+      SCHEMA
+          .declare("tlsRootCertificate", text("the path of a PEM file"))
+          .defaultsTo("")
+          .describedAs("The trusted certificates. Enables TLS.");
+
+  private static final Setting<Integer> PERMITS =
+      SCHEMA
+          .declare("permits", integer(1, 32))
+          .defaultsTo(4)
+          .describedAs("The most open snapshots.");
+
+  /** A transaction must fit in MongoDB's cache. The default fits in the smallest, 256 MiB. */
+  private static final Setting<Integer> MAX_BATCH_MEGABYTES =
+      SCHEMA
+          .declare("maxBatchMegabytes", integer(16, 64))
+          .defaultsTo(16)
+          .describedAs("The most MiB in one atomic write, including its index entries.");
 
   /**
-   * A transaction must fit in MongoDB's cache. This size does so even with the smallest cache, 256
-   * MiB.
-   */
-  static final int DEFAULT_BATCH_MEGABYTES = 16;
-
-  /** Validates the settings. The exception's message names the key and the allowed values. */
-  public Settings {
-    InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
-    InstanceSettings.requireRange("permits", permits, 1, 32, "snapshots");
-    InstanceSettings.requireRange("maxBatchMegabytes", maxBatchMegabytes, 16, 64, "MiB");
-  }
-
-  /**
-   * Parses an instance's configuration file.
+   * Parses an instance's configuration.
    *
-   * @throws IllegalArgumentException if a value is invalid
+   * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
-  public static Settings parse(InstanceConfiguration values) {
+  public static Settings parse(SettingValues values) {
     Address address =
         new Address(
-            values.text("uri", ""),
-            values.text("database", ""),
-            values.text("user", ""),
-            SecretReference.parse("password", values.text("password", "")),
-            values.text("authDatabase", "admin"),
-            values.text("tlsRootCertificate", ""));
+            values.get(URI),
+            values.get(DATABASE),
+            values.get(USER),
+            values.get(PASSWORD),
+            values.get(AUTH_DATABASE),
+            values.get(TLS_ROOT_CERTIFICATE));
     return new Settings(
-        values.instance(),
+        values.get(InstanceKeys.INSTANCE),
         address,
-        values.number("permits", DEFAULT_PERMITS),
-        values.number("maxBatchMegabytes", DEFAULT_BATCH_MEGABYTES),
-        values.millis("controlPlaneDelay", DEFAULT_CONTROL_PLANE_DELAY),
-        values.number("concurrency", DEFAULT_CONCURRENCY));
+        values.get(PERMITS),
+        values.get(MAX_BATCH_MEGABYTES),
+        values.get(InstanceKeys.CONTROL_PLANE_DELAY),
+        values.get(InstanceKeys.CONCURRENCY));
   }
 
   @Override

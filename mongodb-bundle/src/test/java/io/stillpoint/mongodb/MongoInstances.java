@@ -3,7 +3,6 @@ package io.stillpoint.mongodb;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.support.config.InstanceConfiguration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ public final class MongoInstances {
     Stream.concat(lines.stream(), Stream.of(more))
         .map(line -> line.split("=", 2))
         .forEach(pair -> values.put(pair[0], pair[1]));
-    return Settings.parse(new InstanceConfiguration(values));
+    return Settings.parse(Settings.SCHEMA.read(values));
   }
 
   /** Starts an instance on the shared test server and waits until it is serving. */

@@ -8,7 +8,6 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.metatype.annotations.Designate;
 
 /** Runs one instance for each {@code etc/io.stillpoint.postgres-NAME.cfg} file. */
 @Component(
@@ -17,7 +16,6 @@ import org.osgi.service.metatype.annotations.Designate;
     configurationPolicy = ConfigurationPolicy.REQUIRE,
     immediate = true,
     service = {})
-@Designate(ocd = PostgresConfiguration.class, factory = true)
 public final class PostgresComponent extends BackendComponent {
   /** The factory PID. */
   static final String PID = "io.stillpoint.postgres";
@@ -31,7 +29,8 @@ public final class PostgresComponent extends BackendComponent {
         "postgres",
         UpdateMode.OVERLAPPING,
         ScanOrder.KEY,
+        Settings.SCHEMA,
         (values, dataFolder, listener) ->
-            PostgresInstance.start(SettingsParser.parse(values, dataFolder), listener));
+            PostgresInstance.start(Settings.parse(values, dataFolder), listener));
   }
 }

@@ -1,9 +1,22 @@
 package io.stillpoint.postgres;
 
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.oneOf;
+import static io.stillpoint.support.config.SettingTypes.secret;
+import static io.stillpoint.support.config.SettingTypes.text;
+
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
+import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingType;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -29,22 +42,179 @@ public record Settings(
     int concurrency,
     Path epochMark)
     implements InstanceSettings {
-  /**
-   * Validates the settings.
-   *
-   * @throws IllegalArgumentException if a value is invalid; the message names the key and the
-   *     allowed values
-   */
+  /** A host name, an IPv4 address, or an IPv6 address with an optional zone ID. */
+  private static final SettingType<String> HOST_NAME =
+      matching("[^\\s/?@:]+|[0-9A-Fa-f:.]+(%\\w+)?", "only a host name or IP address");
+
+  /** The keys of {@code etc/io.stillpoint.postgres-NAME.cfg}. */
+  public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
+
+  private static final Setting<String> HOST =
+      SCHEMA
+          .declare("host", HOST_NAME)
+          .defaultsTo("localhost")
+          .concealed()
+          .describedAs("The host of PostgreSQL. The port, database and login have their own keys.");
+
+  private static final Setting<Integer> PORT =
+      SCHEMA
+          .declare("port", integer(1, 65_535))
+          .defaultsTo(5432)
+          .describedAs("The port of PostgreSQL.");
+
+  private static final Setting<String> DATABASE =
+      SCHEMA
+          .declare("database", text("the name of an existing database"))
+          .describedAs("The database, which must be encoded in UTF-8.");
+
+  private static final Setting<String> USER =
+      SCHEMA.declare("user", text("the name of a role")).describedAs("The role to log in as.");
+
+  private static final Setting<SecretReference> PASSWORD =
+      SCHEMA
+          .declare("password", secret())
+          .defaultsTo("")
+          .describedAs("The role's password, read for each new connection.");
+
+  /** Only a short identifier, which is safe to use in SQL without quoting. */
+  private static final Setting<String> DATABASE_SCHEMA =
+      SCHEMA
+          .declare(
+              "schema",
+              matching("[a-z_][a-z0-9_]{0,39}", "1 to 40 lower-case letters, digits and '_'"))
+          .defaultsTo("stillpoint")
+          .describedAs(
+              "The schema, created if missing. Instances that share a database need"
+                  + " different schemas.");
+
+  private static final Setting<String> SSL_MODE =
+      SCHEMA
+          .declare("sslMode", oneOf("disable", "prefer", "require", "verify-ca", "verify-full"))
+          .defaultsTo("prefer")
+          .describedAs("The TLS mode, as in libpq.");
+
+  private static final Setting<String> SSL_ROOT_CERTIFICATE =
+      SCHEMA
+          .declare("sslRootCertificate", text("a file path"))
+          .defaultsTo("")
+          .describedAs("The CA certificate, for `verify-ca` and `verify-full`.");
+
+  private static final Setting<Integer> CONNECTIONS =
+      SCHEMA
+          .declare("connections", integer(4, 200))
+          .defaultsTo(10)
+          .describedAs(
+              "The maximum size of the pool. Snapshots can use up to half. One more"
+                  + " connection is outside the pool.");
+
+  private static final Setting<String> CATALOG_DATABASE =
+      SCHEMA
+          .declare("catalogDatabase", text("the name of an existing database"))
+          .optional("None")
+          .describedAs(
+              "A [separate database for the"
+                  + " catalog](../backends/postgres.md#separate-catalog-database). The other"
+                  + " `catalog` keys are an error without it.");
+
+  private static final Setting<String> CATALOG_HOST =
+      SCHEMA
+          .declare("catalogHost", HOST_NAME)
+          .optional("That of `host`")
+          .concealed()
+          .describedAs("The host of the catalog database.");
+
+  private static final Setting<Integer> CATALOG_PORT =
+      SCHEMA
+          .declare("catalogPort", integer(1, 65_535))
+          .optional("That of `port`")
+          .describedAs("The port of the catalog database.");
+
+  private static final Setting<String> CATALOG_USER =
+      SCHEMA
+          .declare("catalogUser", text("the name of a role"))
+          .optional("That of `user`")
+          .describedAs("The role for the catalog database.");
+
+  private static final Setting<SecretReference> CATALOG_PASSWORD =
+      SCHEMA
+          .declare("catalogPassword", secret())
+          .optional("That of `password`")
+          .describedAs("That role's password.");
+
+  private static final Setting<Integer> CATALOG_CONNECTIONS =
+      SCHEMA
+          .declare("catalogConnections", integer(2, 200))
+          .defaultsTo(10)
+          .describedAs("The maximum size of the catalog database's pool.");
+
+  /** Throws {@link IllegalArgumentException} if the catalog database is the data database. */
   public Settings {
     Objects.requireNonNull(address, "address");
-    InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
-    InstanceSettings.requireRange("connections", connections, 4, 200, "connections");
-    InstanceSettings.requireRange("catalogConnections", catalogConnections, 2, 200, "connections");
     if (catalog != null && catalog.location().equals(address.location())) {
       throw new IllegalArgumentException(
           "catalogDatabase='"
               + catalog.database()
               + "' is the data database: omit it to store the catalog with the data");
+    }
+  }
+
+  /**
+   * Parses an instance's configuration.
+   *
+   * @param dataFolder the server's data folder, which holds the epoch mark; may be null
+   * @throws IllegalArgumentException naming the invalid key and the allowed values
+   */
+  static Settings parse(SettingValues values, Path dataFolder) {
+    String instance = values.get(InstanceKeys.INSTANCE);
+    Address address =
+        new Address(
+            values.get(HOST),
+            values.get(PORT),
+            values.get(DATABASE),
+            values.get(USER),
+            values.get(PASSWORD),
+            values.get(DATABASE_SCHEMA),
+            values.get(SSL_MODE),
+            values.get(SSL_ROOT_CERTIFICATE));
+    return new Settings(
+        instance,
+        address,
+        parseCatalog(values, address),
+        values.get(CONNECTIONS),
+        values.get(CATALOG_CONNECTIONS),
+        values.get(InstanceKeys.CONTROL_PLANE_DELAY),
+        values.get(InstanceKeys.CONCURRENCY),
+        dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + "-epoch"));
+  }
+
+  /** Returns the address of the catalog database, or null if there is none. */
+  private static Address parseCatalog(SettingValues values, Address data) {
+    if (values.find(CATALOG_DATABASE).isEmpty()) {
+      rejectCatalogKeys(values);
+      return null;
+    }
+    return new Address(
+        values.find(CATALOG_HOST).orElse(data.host()),
+        values.find(CATALOG_PORT).orElse(data.port()),
+        values.get(CATALOG_DATABASE),
+        values.find(CATALOG_USER).orElse(data.user()),
+        values.find(CATALOG_PASSWORD).orElse(data.password()),
+        data.schema(),
+        data.sslMode(),
+        data.sslRootCertificate());
+  }
+
+  /** Ignoring these keys would put the catalog into a database that the operator did not intend. */
+  private static void rejectCatalogKeys(SettingValues values) {
+    for (Setting<?> setting :
+        List.of(CATALOG_HOST, CATALOG_PORT, CATALOG_USER, CATALOG_PASSWORD, CATALOG_CONNECTIONS)) {
+      if (values.find(setting).isPresent()) {
+        throw new IllegalArgumentException(
+            setting.key()
+                + " needs catalogDatabase: set that too, or remove "
+                + setting.key()
+                + " to keep the catalog with the data");
+      }
     }
   }
 
@@ -67,10 +237,10 @@ public record Settings(
         instance,
         address,
         null,
-        10,
-        10,
-        DEFAULT_CONTROL_PLANE_DELAY,
-        DEFAULT_CONCURRENCY,
+        CONNECTIONS.defaultValue(),
+        CATALOG_CONNECTIONS.defaultValue(),
+        InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
+        InstanceKeys.CONCURRENCY.defaultValue(),
         epochMark);
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.support.config.InstanceConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("OPS-5")
 class SettingsParserTest {
   private static Settings settings(Map<String, ?> values) {
-    return SettingsParser.parse(new InstanceConfiguration(values), Path.of("server"));
+    return Settings.parse(Settings.SCHEMA.read(values), Path.of("server"));
   }
 
   private static final Map<String, String> MINIMAL =

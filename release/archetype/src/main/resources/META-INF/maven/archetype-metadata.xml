@@ -29,6 +29,7 @@
         <include>src/main/java/module-info.java</include>
         <include>bnd.bnd</include>
         <include>README.md</include>
+        <include>SETTINGS.md</include>
         <include>.gitignore</include>
       </includes>
     </fileSet>

@@ -1,6 +1,15 @@
 package io.stillpoint.sqlite;
 
+import static io.stillpoint.support.config.SettingTypes.flag;
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.text;
+
+import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,25 +28,83 @@ import java.util.Map;
 public record Settings(
     String instance, Path path, Duration controlPlaneDelay, int concurrency, int readers)
     implements InstanceSettings {
+  /** The keys of {@code etc/io.stillpoint.sqlite-NAME.cfg}. */
+  public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
+
+  private static final Setting<String> PATH =
+      SCHEMA
+          .declare("path", text("a file path"))
+          .defaultsTo("")
+          .describedAs(
+              "The database file, absolute or relative to the data folder. Set either this"
+                  + " or `memory`.");
+
+  private static final Setting<Boolean> MEMORY =
+      SCHEMA
+          .declare("memory", flag())
+          .defaultsTo("false")
+          .describedAs("Keeps the tables in memory. They are lost when the instance stops.");
+
+  private static final Setting<Integer> READERS =
+      SCHEMA
+          .declare("readers", integer(1, 64))
+          .defaultsTo(8)
+          .describedAs(
+              "The number of read connections. Snapshots and online copies share half as"
+                  + " many slots, at least one.");
+
   /**
-   * Validates the settings.
+   * Parses an instance's configuration.
    *
+   * @param dataFolder the base for a relative path; null if the server has no data folder
    * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
-  public Settings {
-    InstanceSettings.validate(instance, controlPlaneDelay, concurrency);
+  static Settings parse(SettingValues values, Path dataFolder) {
+    String instance = values.get(InstanceKeys.INSTANCE);
+    String path = values.get(PATH);
+    boolean memory = values.get(MEMORY);
+    if (path.isEmpty() != memory) {
+      throw new IllegalArgumentException(
+          "instance '"
+              + instance
+              + "': give either path=FILE or memory=true, not "
+              + (memory ? "both" : "neither"));
+    }
+    return new Settings(
+        instance,
+        memory ? null : resolvePath(path, dataFolder),
+        values.get(InstanceKeys.CONTROL_PLANE_DELAY),
+        values.get(InstanceKeys.CONCURRENCY),
+        values.get(READERS));
+  }
 
-    InstanceSettings.requireRange("readers", readers, 1, 64, "connections");
+  private static Path resolvePath(String path, Path dataFolder) {
+    try {
+      Path file = Path.of(path);
+      if (!file.isAbsolute() && dataFolder == null) {
+        throw new IllegalArgumentException(
+            "path=" + path + ": use an absolute path, since this server has no data folder");
+      }
+      // Do not resolve against the working directory, which can differ between starts.
+      return dataFolder == null ? file : dataFolder.resolve(file);
+    } catch (InvalidPathException e) {
+      throw new IllegalArgumentException("path=" + path + ": use a valid file path", e);
+    }
   }
 
   /** Returns the default settings for a file database. */
   public static Settings file(String instance, Path path) {
-    return new Settings(instance, path, DEFAULT_CONTROL_PLANE_DELAY, DEFAULT_CONCURRENCY, 8);
+    return new Settings(
+        instance,
+        path,
+        InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
+        InstanceKeys.CONCURRENCY.defaultValue(),
+        READERS.defaultValue());
   }
 
   /** Returns the default settings for an in-memory database. */
   public static Settings memory(String instance) {
-    return new Settings(instance, null, DEFAULT_CONTROL_PLANE_DELAY, DEFAULT_CONCURRENCY, 8);
+    return file(instance, null);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.stillpoint.sqlite;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.stillpoint.support.config.InstanceConfiguration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingsParserTest {
   private static Settings settings(Map<String, ?> values) {
-    return SettingsParser.parse(new InstanceConfiguration(values), Path.of("/server"));
+    return Settings.parse(Settings.SCHEMA.read(values), Path.of("/server"));
   }
 
   @Test
@@ -38,9 +37,8 @@ class SettingsParserTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () ->
-                    SettingsParser.parse(
-                        new InstanceConfiguration(Map.of("instance", "i", "path", "local.db")),
-                        null))
+                    Settings.parse(
+                        Settings.SCHEMA.read(Map.of("instance", "i", "path", "local.db")), null))
             .getMessage());
   }
 
@@ -52,11 +50,11 @@ class SettingsParserTest {
         "memory|yes|memory=yes: use true or false",
         "memory|true|instance 'i': give either path=FILE or memory=true, not both",
         "path|''|instance 'i': give either path=FILE or memory=true, not neither",
-        "controlPlaneDelay|fast|controlPlaneDelay=fast: use a whole number",
-        "controlPlaneDelay|-1|controlPlaneDelay=-1: use 0 to 3600000 milliseconds",
-        "concurrency|0|concurrency=0: use 1 to 1024 calls",
-        "concurrency|99999999999|concurrency=99999999999: use a whole number",
-        "readers|65|readers=65: use 1 to 64 connections",
+        "controlPlaneDelay|fast|controlPlaneDelay=fast: use a whole number from 0 to 3600000 (milliseconds)",
+        "controlPlaneDelay|-1|controlPlaneDelay=-1: use a whole number from 0 to 3600000 (milliseconds)",
+        "concurrency|0|concurrency=0: use a whole number from 1 to 1024",
+        "concurrency|99999999999|concurrency=99999999999: use a whole number from 1 to 1024",
+        "readers|65|readers=65: use a whole number from 1 to 64",
       })
   void rejectsInvalidValue(String key, String value, String message) {
     Map<String, Object> configuration = new HashMap<>(Map.of("instance", "i", "path", "t.db"));

@@ -1,6 +1,5 @@
 package io.stillpoint.cassandra.cql;
 
-import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -30,22 +29,12 @@ public record Address(
       Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(\\d{1,5}))?");
 
   /**
-   * Validates the address without network access.
+   * Validates the contact points and the login without network access.
    *
    * @throws IllegalArgumentException if a value is invalid
    */
   public Address {
     parse(contactPoints);
-    if (localDatacenter.isEmpty()) {
-      throw new IllegalArgumentException(
-          "localDatacenter is missing: use the name that nodetool status shows");
-    }
-    if (!keyspace.matches("(?!system)[a-z][a-z0-9_]{0,47}")) {
-      throw new IllegalArgumentException(
-          "keyspace='"
-              + keyspace
-              + "': use up to 48 lowercase letters, digits and '_', starting with a letter and not with 'system'");
-    }
     if (user.isEmpty() != password.equals(SecretReference.NONE)) {
       throw new IllegalArgumentException("set both user and password, or neither");
     }
@@ -69,7 +58,10 @@ public record Address(
             "contactPoints is missing or malformed: use HOST:PORT,HOST:PORT");
       }
       int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
-      InstanceSettings.requireRange("contactPoints", port, 1, 65_535, "as the port");
+      if (port < 1 || port > 65_535) {
+        throw new IllegalArgumentException(
+            "contactPoints has the port " + port + ": use 1 to 65535");
+      }
       points.add(InetSocketAddress.createUnresolved(parts.group(1), port));
     }
     return points;

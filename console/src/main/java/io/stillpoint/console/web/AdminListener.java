@@ -2,13 +2,11 @@ package io.stillpoint.console.web;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Dictionary;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,7 +21,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +32,6 @@ import org.slf4j.LoggerFactory;
  * #PROBLEM} if there is no listener. The launcher reads them.
  */
 @Component(service = AdminListener.class, configurationPid = AdminSettings.PID, immediate = true)
-@Designate(ocd = AdminConfiguration.class)
 public final class AdminListener implements Supplier<Map<String, Object>> {
   private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
   private static final String ADDRESS = "stillpoint.admin.address";
@@ -69,7 +65,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   @Modified
   void modified(Map<String, Object> configuration) {
     // An editor may truncate the file before saving it, which must not switch off TLS or sign-in.
-    if (server == null || !InstanceConfiguration.unknown(configuration, List.of()).isEmpty()) {
+    if (server == null || !AdminSettings.SCHEMA.read(configuration).isEmpty()) {
       configure(configuration);
       registration.setProperties(serviceProperties());
     } else {
@@ -89,7 +85,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
 
   private synchronized void configure(Map<String, Object> configuration) {
     try {
-      Optional<String> unknown = AdminSettings.unknownKeys(configuration);
+      Optional<String> unknown = AdminSettings.SCHEMA.read(configuration).unknownKeys();
       unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", AdminSettings.PID, warning));
       status.requireKnown(unknown);
       restart(AdminSettings.of(configuration, context::getProperty));

@@ -1,23 +1,29 @@
 package io.stillpoint.console.web;
 
-import io.stillpoint.support.config.InstanceConfiguration;
+import static io.stillpoint.support.config.SettingTypes.flag;
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.listOf;
+import static io.stillpoint.support.config.SettingTypes.pemPath;
+import static io.stillpoint.support.config.SettingTypes.secret;
+import static io.stillpoint.support.config.SettingTypes.text;
+
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import io.stillpoint.support.tls.ReloadingTls;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Holds the validated settings of the admin listener.
@@ -29,7 +35,7 @@ import java.util.stream.Stream;
  *     trust=signed}
  * @param itemExplorer whether signed-in operators may read items
  */
-record AdminSettings(
+public record AdminSettings(
     InetAddress host,
     List<Integer> ports,
     Set<String> hosts,
@@ -41,7 +47,67 @@ record AdminSettings(
 
   private static final int FIRST_PORT = 9800;
   private static final int LAST_PORT = 9899;
-  private static final int MAX_PORT = 65_535;
+
+  /** The keys of {@code etc/io.stillpoint.admin.cfg}. */
+  public static final SettingsSchema SCHEMA = new SettingsSchema();
+
+  private static final Setting<String> HOST =
+      SCHEMA
+          .declare("host", text("a name or IP address of this machine"))
+          .defaultsTo("127.0.0.1")
+          .overriddenBy("stillpoint.admin.host")
+          .describedAs("The address to listen on. `--admin-host` overrides it.");
+
+  private static final Setting<Integer> PORT =
+      SCHEMA
+          .declare("port", integer(0, 65_535))
+          .optional("The first free one from " + FIRST_PORT + " to " + LAST_PORT)
+          .overriddenBy("stillpoint.admin.port")
+          .describedAs("The TCP port, or 0 for any free one. `--admin-port` overrides it.");
+
+  private static final Setting<List<String>> HOSTS =
+      SCHEMA
+          .declare("hosts", listOf(text("a name without a port")))
+          .defaultsTo("")
+          .describedAs(
+              "The names by which browsers reach the server. `localhost` and its IPv4"
+                  + " address need no entry.");
+
+  private static final Setting<String> TLS_CERTIFICATE =
+      SCHEMA
+          .declare("tlsCertificate", pemPath())
+          .defaultsTo("")
+          .concealed()
+          .describedAs(
+              "The certificate chain, absolute or relative to the data folder. With"
+                  + " `tlsKey`, it enables TLS. Renewed files are read without a restart.");
+
+  private static final Setting<String> TLS_KEY =
+      SCHEMA
+          .declare("tlsKey", pemPath())
+          .defaultsTo("")
+          .concealed()
+          .describedAs("The certificate's private key.");
+
+  private static final Setting<SecretReference> METRICS_TOKEN =
+      SCHEMA
+          .declare("metricsToken", secret())
+          .defaultsTo("")
+          .describedAs("The bearer token for `/metrics`.");
+
+  private static final Setting<Boolean> PLUGIN_UPLOAD =
+      SCHEMA
+          .declare("pluginUpload", flag())
+          .optional("`true` only with `trust=signed`")
+          .describedAs("Lets signed-in operators [upload jars](console.md#update-a-plugin).");
+
+  private static final Setting<Boolean> ITEM_EXPLORER =
+      SCHEMA
+          .declare("itemExplorer", flag())
+          .defaultsTo("true")
+          .describedAs(
+              "Lets signed-in operators [read the items](console.md#read-items) of all"
+                  + " accounts.");
 
   /**
    * Parses a configuration.
@@ -50,32 +116,23 @@ record AdminSettings(
    * @throws IllegalArgumentException if a value is invalid
    * @throws IOException if the host cannot be resolved or a file is unusable
    */
-  static AdminSettings of(
-      Map<String, ?> configuration, Function<String, String> frameworkProperties)
+  static AdminSettings of(Map<String, ?> configuration, UnaryOperator<String> frameworkProperties)
       throws IOException {
-    Map<String, Object> merged = new HashMap<>(configuration);
-    for (String key : List.of("host", "port")) {
-      Optional.ofNullable(frameworkProperties.apply("stillpoint.admin." + key))
-          .ifPresent(value -> merged.put(key, value));
-    }
-    InstanceConfiguration values = new InstanceConfiguration(merged);
+    SettingValues values = SCHEMA.read(configuration, frameworkProperties).requireValid();
     AdminSettings settings =
         new AdminSettings(
-            InetAddress.getByName(values.text("host", "127.0.0.1")),
+            InetAddress.getByName(values.get(HOST)),
             parsePorts(values, frameworkProperties.apply("stillpoint.http.port")),
-            Stream.of(values.text("hosts", "").toLowerCase(Locale.ROOT).split(",", -1))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty())
+            values.get(HOSTS).stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet()),
             loadTls(
                 Path.of(Objects.toString(frameworkProperties.apply("stillpoint.data"), "")),
-                values.text("tlsCertificate", ""),
-                values.text("tlsKey", "")),
-            SecretReference.parse("metricsToken", values.text("metricsToken", "")),
-            values.text("pluginUpload", "").isEmpty()
-                ? Optional.empty()
-                : Optional.of(values.flag("pluginUpload")),
-            values.text("itemExplorer", "").isEmpty() || values.flag("itemExplorer"));
+                values.get(TLS_CERTIFICATE),
+                values.get(TLS_KEY)),
+            values.get(METRICS_TOKEN),
+            values.find(PLUGIN_UPLOAD),
+            values.get(ITEM_EXPLORER));
     if ("".equals(settings.metricsToken().resolve())) {
       throw new IllegalArgumentException(
           "metricsToken=" + settings.metricsToken() + ": the token is empty");
@@ -83,27 +140,15 @@ record AdminSettings(
     return settings;
   }
 
-  /** Returns a warning that lists unrecognized keys, or empty if there are none. */
-  static Optional<String> unknownKeys(Map<String, ?> configuration) {
-    InstanceConfiguration values = new InstanceConfiguration(configuration);
-    for (Method key : AdminConfiguration.class.getDeclaredMethods()) {
-      values.text(key.getName(), "");
+  private static List<Integer> parsePorts(SettingValues values, String endpointPort) {
+    Optional<Integer> configured = values.find(PORT);
+    if (configured.isPresent()) {
+      return List.of(configured.get());
     }
-    return values.unknownKeys();
-  }
-
-  private static List<Integer> parsePorts(InstanceConfiguration values, String endpointPort) {
-    if (values.text("port", "").isEmpty()) {
-      return IntStream.rangeClosed(FIRST_PORT, LAST_PORT)
-          .boxed()
-          .filter(port -> !port.toString().equals(endpointPort))
-          .toList();
-    }
-    int port = values.number("port", 0);
-    if (port < 0 || port > MAX_PORT) {
-      throw new IllegalArgumentException("port=" + port + ": use a number from 0 to " + MAX_PORT);
-    }
-    return List.of(port);
+    return IntStream.rangeClosed(FIRST_PORT, LAST_PORT)
+        .boxed()
+        .filter(port -> !port.toString().equals(endpointPort))
+        .toList();
   }
 
   private static Optional<ReloadingTls> loadTls(Path dataFolder, String certificate, String key)

@@ -30,7 +30,7 @@ public record Address(
       Pattern.compile("(?i)@|password=|[?&;]auth(Source|Mechanism)");
 
   /**
-   * Validates the address without network access.
+   * Validates the URI and the login without network access.
    *
    * @throws IllegalArgumentException if a value is invalid; the message never quotes the URI
    */
@@ -47,16 +47,6 @@ public record Address(
     if (Boolean.TRUE.equals(parseOffline(uri).isLoadBalanced())) {
       throw new IllegalArgumentException(
           "uri must not name a load balancer: list the mongos routers instead");
-    }
-    if (database.isEmpty()) {
-      throw new IllegalArgumentException(
-          "database is missing: add the line database=NAME, even if uri names a database");
-    }
-    if (!database.matches("[A-Za-z0-9_-]{1,63}") || database.matches("admin|config|local")) {
-      throw new IllegalArgumentException(
-          "database='"
-              + database
-              + "': use 1 to 63 letters, digits, '-' and '_', and not admin, config or local");
     }
     if (user.isEmpty() != password.equals(SecretReference.NONE)) {
       throw new IllegalArgumentException("set both user and password, or neither");

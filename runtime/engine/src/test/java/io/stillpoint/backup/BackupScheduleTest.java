@@ -80,13 +80,13 @@ class BackupScheduleTest extends BackupFixture {
   void rejectsInvalidSettingsWithoutFallingBackToDefaultStore() {
     Map.of(
             Map.of("stor", "/mnt"),
-            "stor is not a known key",
+            "stor is not known",
             Map.of("store", "gs://bucket"),
-            "needs a location",
+            "a directory or s3://",
             Map.of("schedule.a.every", "daily"),
             "such as 30m",
             Map.of("schedule.a.every", "1d", "schedule.a.keep", "0"),
-            "at least 1",
+            "from 1 to",
             Map.of("bucket.b.location", "store/backups"),
             "overlaps",
             Map.of("store", "s3://one/backups", "bucket.b.location", "s3://one"),

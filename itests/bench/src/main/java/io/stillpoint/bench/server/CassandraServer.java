@@ -6,7 +6,6 @@ import io.stillpoint.cassandra.Settings;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.Interceptor;
 import io.stillpoint.cassandra.testing.CassandraCluster;
-import io.stillpoint.support.config.InstanceConfiguration;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ public final class CassandraServer implements AutoCloseable {
         configuration().stream()
             .map(line -> line.split("=", 2))
             .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-    return Settings.parse(new InstanceConfiguration(values));
+    return Settings.parse(Settings.SCHEMA.read(values));
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.stillpoint.support.audit;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +19,6 @@ public final class AuditEvent {
 
   /** The logger for data requests. */
   public static final String DATA_LOGGER = LOGGER + ".data";
-
-  /** The syntax of the retention settings, which the engine validates and the launcher applies. */
-  public static final Pattern RETENTION = Pattern.compile("[1-9][0-9]{0,4}");
 
   private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
   private static final Logger DATA_LOG = LoggerFactory.getLogger(DATA_LOGGER);

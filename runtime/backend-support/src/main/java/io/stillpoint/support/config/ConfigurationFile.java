@@ -102,7 +102,7 @@ public record ConfigurationFile(String name, Map<String, String> values) {
 
   /** Returns the name of the instance that the file defines, or an empty string. */
   public String instance() {
-    return values.getOrDefault("instance", "");
+    return values.getOrDefault(InstanceKeys.INSTANCE.key(), "");
   }
 
   /** Omits the values. */

@@ -52,7 +52,7 @@ public final class ConfigurationStatus implements AutoCloseable {
    * Rejects a change with unknown keys. The first configuration may have them, so that an upgrade
    * or a downgrade does not prevent the start.
    *
-   * @param unknownKeys the result of {@link InstanceConfiguration#unknownKeys}
+   * @param unknownKeys the result of {@link SettingValues#unknownKeys}
    * @throws IllegalArgumentException if there are any, and a configuration was accepted before
    */
   public synchronized void requireKnown(Optional<String> unknownKeys) {

@@ -6,6 +6,7 @@ import java.util.Map;
 
 /**
  * The settings that database backends have in common. A backend's settings record implements it.
+ * {@link InstanceKeys} declares their keys.
  */
 public interface InstanceSettings {
   /**
@@ -13,9 +14,6 @@ public interface InstanceSettings {
    * writes. The server reports when its disk is full or read-only.
    */
   String PATH_PROPERTY = "stillpoint.path";
-
-  int DEFAULT_CONCURRENCY = 64;
-  Duration DEFAULT_CONTROL_PLANE_DELAY = Duration.ofMillis(250);
 
   /** The Boolean service property for {@link #purgesDeletedEntries}. */
   String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
@@ -63,28 +61,5 @@ public interface InstanceSettings {
         purgesDeletedEntries(),
         BackendProperties.CONTROL_PLANE_DELAY,
         controlPlaneDelay().toMillis());
-  }
-
-  /**
-   * Validates the common settings.
-   *
-   * @throws IllegalArgumentException naming the invalid key and the allowed values
-   */
-  static void validate(String instance, Duration controlPlaneDelay, int concurrency) {
-    InstanceConfiguration.requireName(instance);
-    requireRange("controlPlaneDelay", controlPlaneDelay.toMillis(), 0, 3_600_000, "milliseconds");
-    requireRange("concurrency", concurrency, 1, 1024, "calls");
-  }
-
-  /**
-   * Checks that a value lies between {@code min} and {@code max}, both inclusive.
-   *
-   * @throws IllegalArgumentException naming the key and the allowed values
-   */
-  static void requireRange(String key, long value, long min, long max, String unit) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          key + "=" + value + ": use " + min + " to " + max + " " + unit);
-    }
   }
 }

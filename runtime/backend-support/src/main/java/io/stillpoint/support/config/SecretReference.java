@@ -3,6 +3,7 @@ package io.stillpoint.support.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +32,23 @@ public final class SecretReference {
    *     which may be a secret
    */
   public static SecretReference parse(String key, String text) {
+    Optional<SecretReference> reference = tryParse(text);
+    if (reference.isEmpty()) {
+      throw new IllegalArgumentException(
+          key + " must be a reference, not the secret itself: use file:PATH or env:NAME");
+    }
+    return reference.get();
+  }
+
+  /** Like {@link #parse}, but returns empty if the text is not a reference. */
+  static Optional<SecretReference> tryParse(String text) {
     if (text.isEmpty()) {
-      return NONE;
+      return Optional.of(NONE);
     }
-    if ((text.startsWith(FILE) && text.length() > FILE.length())
-        || (text.startsWith(ENVIRONMENT) && text.length() > ENVIRONMENT.length())) {
-      return new SecretReference(text);
-    }
-    throw new IllegalArgumentException(
-        key + " must be a reference, not the secret itself: use file:PATH or env:NAME");
+    boolean valid =
+        (text.startsWith(FILE) && text.length() > FILE.length())
+            || (text.startsWith(ENVIRONMENT) && text.length() > ENVIRONMENT.length());
+    return valid ? Optional.of(new SecretReference(text)) : Optional.empty();
   }
 
   /**

@@ -1,2 +1,2 @@
-/** Parses and validates instance configuration. */
+/** Reads the files in {@code etc/}, and declares, parses and documents their settings. */
 package io.stillpoint.support.config;

@@ -3,6 +3,8 @@ package io.stillpoint.support.lifecycle;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.support.config.InstanceKeys;
+import io.stillpoint.support.config.SettingsSchema;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
 
@@ -20,6 +22,7 @@ public abstract class BackendComponent {
    * Starts the instance and registers its services, without blocking.
    *
    * @param backend the backend's name, as in its bundle's {@code stillpoint.backend} capability
+   * @param schema the backend's settings, which must include {@link InstanceKeys#SCHEMA}
    * @throws IllegalArgumentException if the instance name is invalid; nothing is registered
    */
   protected BackendComponent(
@@ -28,6 +31,7 @@ public abstract class BackendComponent {
       String backend,
       UpdateMode updateMode,
       ScanOrder scanOrder,
+      SettingsSchema schema,
       InstanceRegistration.Factory factory) {
     Map<String, ?> properties =
         Map.of(
@@ -39,7 +43,7 @@ public abstract class BackendComponent {
             true,
             BackendProperties.SCAN_ORDER,
             scanOrder.name());
-    registration = new InstanceRegistration(context, configuration, properties, factory);
+    registration = new InstanceRegistration(context, configuration, properties, schema, factory);
   }
 
   /**

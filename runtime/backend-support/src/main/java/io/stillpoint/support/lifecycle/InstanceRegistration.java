@@ -8,7 +8,9 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.IdentityFile;
-import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.InstanceKeys;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Dictionary;
@@ -37,14 +39,14 @@ public final class InstanceRegistration implements AutoCloseable {
   /** Starts the instances of one backend. */
   public interface Factory {
     /**
-     * Reads the configuration and starts an instance, without waiting for its database.
+     * Starts an instance, without waiting for its database.
      *
+     * @param values the configuration, in which each value is valid by itself
      * @param dataFolder the server's data folder, or null if it has none
      * @param listener must be told once the instance is SERVING, before or after this call returns
      * @throws IllegalArgumentException if the configuration is invalid
      */
-    BackendInstance start(
-        InstanceConfiguration configuration, @Nullable Path dataFolder, StatusListener listener);
+    BackendInstance start(SettingValues values, @Nullable Path dataFolder, StatusListener listener);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
@@ -63,16 +65,19 @@ public final class InstanceRegistration implements AutoCloseable {
    * @param configuration the component's configuration, as Declarative Services passes it
    * @param backendProperties the {@link BackendProperties} shared by all instances of the backend,
    *     including its name. The instance name, contract version and status are added here.
+   * @param schema the backend's settings, which must include {@link InstanceKeys#SCHEMA}
    * @throws IllegalArgumentException if the instance name is invalid; nothing is registered
    */
   public InstanceRegistration(
       BundleContext context,
       Map<String, ?> configuration,
       Map<String, ?> backendProperties,
+      SettingsSchema schema,
       Factory factory) {
-    InstanceConfiguration values = new InstanceConfiguration(configuration);
+    SettingValues values = schema.read(configuration);
+    String name = values.get(InstanceKeys.INSTANCE);
     properties.putAll(backendProperties);
-    properties.put(BackendProperties.INSTANCE, values.instance());
+    properties.put(BackendProperties.INSTANCE, name);
     properties.put(BackendProperties.CONTRACT, BackendProperties.CONTRACT_VERSION);
     properties.put(BackendProperties.STATUS, InstanceStatus.CONNECTING.name());
     properties.put(BackendProperties.CHANGE_COUNT, 0L);
@@ -84,8 +89,7 @@ public final class InstanceRegistration implements AutoCloseable {
     String folder = context.getProperty("stillpoint.data");
     Path dataFolder = folder == null ? null : Path.of(folder);
     boolean mayOpen = !configuration.containsKey(ConfigurationStatus.VALIDATE_ONLY);
-    instance =
-        start(factory, values, dataFolder, new Listener(values.instance(), dataFolder, mayOpen));
+    instance = start(factory, values, dataFolder, new Listener(name, dataFolder, mayOpen));
     synchronized (this) {
       properties.putAll(instance.serviceProperties());
       register(context, SnapshotEngine.class, instance.snapshots());
@@ -97,13 +101,10 @@ public final class InstanceRegistration implements AutoCloseable {
   }
 
   private BackendInstance start(
-      Factory factory,
-      InstanceConfiguration values,
-      @Nullable Path dataFolder,
-      StatusListener listener) {
-    String name = values.instance();
+      Factory factory, SettingValues values, @Nullable Path dataFolder, StatusListener listener) {
+    String name = values.get(InstanceKeys.INSTANCE);
     try {
-      BackendInstance started = factory.start(values, dataFolder, listener);
+      BackendInstance started = factory.start(values.requireValid(), dataFolder, listener);
       if (!trial) {
         values.unknownKeys().ifPresent(warning -> LOG.warn("Instance '{}': {}", name, warning));
       }

@@ -1,13 +1,19 @@
 package io.stillpoint.backup.config;
 
-import io.stillpoint.engine.request.Caller;
-import io.stillpoint.support.config.InstanceConfiguration;
+import static io.stillpoint.support.config.SettingTypes.flag;
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.listOf;
+import static io.stillpoint.support.config.SettingTypes.secret;
+
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * The validated backup configuration.
@@ -28,13 +34,37 @@ public record BackupSettings(
   public static final String PID = "io.stillpoint.backup";
   public static final String FILE = "etc/" + PID + ".cfg";
 
-  private static final String S3_KEYS = "endpoint|region|accessKey|secretKey";
-  private static final String KEYS =
-      "gzipLevel|rate|store(\\.(encryptionKey|allowUnencrypted|"
-          + S3_KEYS
-          + "))?|bucket\\.[\\w.-]+\\.(location|accounts|"
-          + S3_KEYS
-          + ")|schedule\\.[\\w-]{1,64}\\.(job|tables|every|at|keep)";
+  /** The keys of {@value #FILE}. */
+  public static final SettingsSchema SCHEMA =
+      new SettingsSchema().include(LocationKeys.SCHEMA).include(Schedule.SCHEMA);
+
+  static final Setting<List<SecretReference>> ENCRYPTION_KEYS =
+      SCHEMA
+          .declare("store.encryptionKey", listOf(secret()))
+          .defaultsTo("")
+          .describedAs(
+              "[Encrypts the store](backups.md#encrypt-the-store). The first key encrypts"
+                  + " new files. An empty value is an error.");
+
+  static final Setting<Boolean> ALLOW_UNENCRYPTED =
+      SCHEMA
+          .declare("store.allowUnencrypted", flag())
+          .defaultsTo("false")
+          .describedAs("Reads plain files although there is an encryption key.");
+
+  private static final Setting<Integer> GZIP_LEVEL =
+      SCHEMA
+          .declare("gzipLevel", integer(0, 9))
+          .defaultsTo(6)
+          .describedAs("The compression, from the fastest to the smallest.");
+
+  private static final Setting<Integer> RATE =
+      SCHEMA
+          .declare("rate", integer(0, Integer.MAX_VALUE))
+          .defaultsTo(0)
+          .describedAs(
+              "The items per second for each backup, export or verification, or 0 for no"
+                  + " limit. `backup:create --rate` overrides it.");
 
   /** A location in which the given accounts may read everything and create exports. */
   public record Bucket(StoreLocation location, List<String> accounts) {}
@@ -46,68 +76,47 @@ public record BackupSettings(
    * @throws IllegalArgumentException naming the first invalid key
    */
   public static BackupSettings of(Map<String, ?> configuration, Path dataFolder) {
-    List<String> keys = InstanceConfiguration.unknown(configuration, List.of());
-    for (String key : keys) {
-      if (!key.matches(KEYS)) {
-        throw new IllegalArgumentException(
-            InstanceConfiguration.quoteKey(configuration, key) + " is not a known key");
-      }
+    // Not requireValid(): a directory may have leftover S3 keys, whose values do not matter.
+    SettingValues values = SCHEMA.read(configuration);
+    Optional<String> unknown = values.unknownKeys();
+    if (unknown.isPresent()) {
+      throw new IllegalArgumentException(unknown.get());
     }
-    InstanceConfiguration values = new InstanceConfiguration(configuration);
-    StoreLocation store =
-        StoreLocation.parse("store", values.text("store", "store"), values, dataFolder);
-    int level = values.number("gzipLevel", 6);
-    int rate = values.number("rate", 0);
-    if (level < 0 || level > 9 || rate < 0) {
-      throw new IllegalArgumentException(
-          "gzipLevel must be from 0 to 9, and rate must not be negative");
+    StoreLocation store = StoreLocation.parse(LocationKeys.STORE, values, dataFolder);
+    Map<String, Bucket> buckets = new HashMap<>();
+    for (String name : values.names(LocationKeys.BUCKETS.location())) {
+      buckets.put(name, bucket(name, values, dataFolder, store));
     }
     return new BackupSettings(
         store,
-        encryptionKeys(configuration, values),
-        values.flag(EncryptedStore.PLAIN_SETTING),
-        level,
-        rate,
-        names(keys, "bucket.")
-            .collect(
-                Collectors.toUnmodifiableMap(
-                    name -> name, name -> bucket("bucket." + name, values, dataFolder, store))),
-        names(keys, "schedule.").map(name -> Schedule.parse(name, values)).toList());
+        encryptionKeys(values),
+        values.get(ALLOW_UNENCRYPTED),
+        values.get(GZIP_LEVEL),
+        values.get(RATE),
+        Map.copyOf(buckets),
+        Schedule.parseAll(values));
   }
 
-  private static List<SecretReference> encryptionKeys(
-      Map<String, ?> configuration, InstanceConfiguration values) {
-    String key = EncryptedStore.KEY_SETTING;
-    List<SecretReference> secrets =
-        Stream.of(values.text(key, "").split(" *, *"))
-            .filter(text -> !text.isEmpty())
-            .map(text -> SecretReference.parse(key, text))
-            .toList();
-    if (secrets.isEmpty() && configuration.containsKey(key)) {
-      throw new IllegalArgumentException(key + " is empty; remove it to write unencrypted files");
+  private static List<SecretReference> encryptionKeys(SettingValues values) {
+    List<SecretReference> secrets = values.get(ENCRYPTION_KEYS);
+    if (secrets.isEmpty() && values.mentions(ENCRYPTION_KEYS)) {
+      throw new IllegalArgumentException(
+          ENCRYPTION_KEYS.key() + " is empty; remove it to write unencrypted files");
     }
     return secrets;
   }
 
   private static Bucket bucket(
-      String key, InstanceConfiguration values, Path dataFolder, StoreLocation store) {
-    StoreLocation location =
-        StoreLocation.parse(key, values.text(key + ".location", ""), values, dataFolder);
+      String name, SettingValues values, Path dataFolder, StoreLocation store) {
+    LocationKeys keys = LocationKeys.BUCKETS.named(name);
+    StoreLocation location = StoreLocation.parse(keys, values, dataFolder);
     if (location.contains(store)
         || store.contains(location)
         || location.contains(new StoreLocation(".", dataFolder.toAbsolutePath(), null))) {
       throw new IllegalArgumentException(
-          key
-              + ".location overlaps the backup store or contains the data folder, so clients could read the data of other accounts");
+          keys.location().key()
+              + " overlaps the backup store or contains the data folder, so clients could read the data of other accounts");
     }
-    return new Bucket(
-        location, List.of(values.text(key + ".accounts", Caller.DEFAULT_ACCOUNT).split(" *, *")));
-  }
-
-  private static Stream<String> names(List<String> keys, String prefix) {
-    return keys.stream()
-        .filter(key -> key.startsWith(prefix))
-        .map(key -> key.substring(prefix.length(), key.lastIndexOf('.')))
-        .distinct();
+    return new Bucket(location, values.get(LocationKeys.BUCKET_ACCOUNTS.named(name)));
   }
 }

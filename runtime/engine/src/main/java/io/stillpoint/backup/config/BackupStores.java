@@ -83,9 +83,11 @@ public final class BackupStores {
       problem = "";
       status.accepted(Optional.empty());
     } catch (IllegalArgumentException e) {
-      problem = BackupSettings.FILE + " was rejected: " + e.getMessage() + ".";
+      String reason = Throwables.message(e);
+      problem =
+          BackupSettings.FILE + " was rejected: " + reason + (reason.endsWith(".") ? "" : ".");
       LOG.error("{}", problem);
-      status.rejected(Throwables.message(e));
+      status.rejected(reason);
     }
   }
 

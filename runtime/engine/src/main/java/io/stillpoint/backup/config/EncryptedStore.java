@@ -33,8 +33,6 @@ import java.util.function.Supplier;
  */
 record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean allowUnencrypted)
     implements BackupStore {
-  static final String KEY_SETTING = "store.encryptionKey";
-  static final String PLAIN_SETTING = "store.allowUnencrypted";
   static final int SEGMENT_BYTES = 1 << 16;
 
   private static final String SUFFIX = ".enc";
@@ -87,7 +85,7 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
     if (!allowUnencrypted) {
       throw misconfigured(
           "The file %s is not encrypted, so it cannot be authenticated. If it predates the encryption, set %s=true"
-              .formatted(key, PLAIN_SETTING));
+              .formatted(key, BackupSettings.ALLOW_UNENCRYPTED.key()));
     }
     return new ByteArrayInputStream(plain.array());
   }
@@ -116,7 +114,10 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
         .map(EncryptedStore::read)
         .filter(secret -> fingerprint(secret).equals(fingerprint))
         .findFirst()
-        .orElseThrow(() -> misconfigured(problem.formatted(key + SUFFIX, KEY_SETTING)));
+        .orElseThrow(
+            () ->
+                misconfigured(
+                    problem.formatted(key + SUFFIX, BackupSettings.ENCRYPTION_KEYS.key())));
   }
 
   private static Bytes read(SecretReference reference) {
@@ -129,7 +130,7 @@ record EncryptedStore(BackupStore store, List<SecretReference> secrets, boolean 
     } catch (IOException e) {
       throw misconfigured(
           "Cannot use the encryption key %s: %s. Correct it, or %s"
-              .formatted(reference, e.getMessage(), KEY_SETTING));
+              .formatted(reference, e.getMessage(), BackupSettings.ENCRYPTION_KEYS.key()));
     }
   }
 

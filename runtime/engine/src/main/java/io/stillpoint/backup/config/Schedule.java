@@ -1,14 +1,18 @@
 package io.stillpoint.backup.config;
 
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
+import static io.stillpoint.support.config.SettingTypes.oneOf;
+
 import io.stillpoint.engine.backend.settings.Placement;
-import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Calls for one backup or verification of each matching table, in any account, per period.
@@ -19,38 +23,60 @@ import java.util.stream.Stream;
  */
 public record Schedule(
     String name, String job, List<Placement> tables, Duration every, LocalTime at, int keep) {
-  private static final Pattern PERIOD = Pattern.compile("([1-9]\\d{0,3})([mhd])");
+  private static final String NAME = "[\\w-]{1,64}";
 
-  static Schedule parse(String name, InstanceConfiguration values) {
-    String key = "schedule." + name;
-    Matcher period = PERIOD.matcher(values.text(key + ".every", ""));
-    String at = values.text(key + ".at", "00:00");
-    String tables = values.text(key + ".tables", "*");
-    int keep = values.number(key + ".keep", 7);
-    String job = values.text(key + ".job", "backup");
-    require(
-        job.matches("backup|verify(-archive)?"),
-        key + ".job must be backup, verify or verify-archive");
-    require(period.matches(), key + ".every must be a period such as 30m, 6h or 1d");
-    require(at.matches("([01]\\d|2[0-3]):[0-5]\\d"), key + ".at must be a UTC time such as 02:30");
-    require(
-        tables.matches("[\\w.*-]+( *, *[\\w.*-]+)*"),
-        key + ".tables must be table name patterns, separated by commas");
-    require(keep > 0, key + ".keep must be at least 1");
-    Duration every = Duration.parse((period.group(2).equals("d") ? "P" : "PT") + period.group());
-    return new Schedule(
-        name,
-        job,
-        Stream.of(tables.split(" *, *")).map(pattern -> new Placement(pattern, "")).toList(),
-        every,
-        LocalTime.parse(at),
-        keep);
+  static final SettingsSchema SCHEMA = new SettingsSchema();
+
+  private static final Setting<String> EVERY =
+      SCHEMA
+          .declareFamily(
+              "schedule.<name>.every",
+              NAME,
+              matching("[1-9]\\d{0,3}[mhd]", "a period such as 30m, 6h or 1d"))
+          .describedAs("The schedule's period.");
+
+  private static final Setting<String> JOB =
+      SCHEMA
+          .declareFamily("schedule.<name>.job", NAME, oneOf("backup", "verify", "verify-archive"))
+          .defaultsTo("backup")
+          .describedAs(
+              "Whether to back up the tables or to"
+                  + " [verify](verification.md#schedule-and-monitor) them.");
+
+  private static final Setting<String> AT =
+      SCHEMA
+          .declareFamily(
+              "schedule.<name>.at",
+              NAME,
+              matching("([01]\\d|2[0-3]):[0-5]\\d", "a UTC time such as 02:30"))
+          .defaultsTo("00:00")
+          .describedAs("The time of day to which periods are aligned.");
+
+  private static final Setting<List<String>> TABLES =
+      SCHEMA
+          .declareFamily("schedule.<name>.tables", NAME, nonEmptyListOf(Placement.PATTERN))
+          .defaultsTo("*")
+          .describedAs("The tables, in all accounts.");
+
+  private static final Setting<Integer> KEEP =
+      SCHEMA
+          .declareFamily("schedule.<name>.keep", NAME, integer(1, Integer.MAX_VALUE))
+          .defaultsTo(7)
+          .describedAs("The number of complete backups to keep per table.");
+
+  static List<Schedule> parseAll(SettingValues values) {
+    return values.names(EVERY).stream().map(name -> parse(name, values)).toList();
   }
 
-  private static void require(boolean valid, String message) {
-    if (!valid) {
-      throw new IllegalArgumentException(message);
-    }
+  private static Schedule parse(String name, SettingValues values) {
+    String period = values.get(EVERY.named(name));
+    return new Schedule(
+        name,
+        values.get(JOB.named(name)),
+        values.get(TABLES.named(name)).stream().map(pattern -> new Placement(pattern, "")).toList(),
+        Duration.parse((period.endsWith("d") ? "P" : "PT") + period),
+        LocalTime.parse(values.get(AT.named(name))),
+        values.get(KEEP.named(name)));
   }
 
   public boolean covers(String table) {

@@ -3,8 +3,8 @@ package io.stillpoint.backup.config;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.backup.store.S3Connector;
-import io.stillpoint.support.config.InstanceConfiguration;
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,29 +19,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoreLocation(
     String text, @Nullable Path directory, S3Connector.@Nullable Address s3) {
-  private static final Pattern S3 =
-      Pattern.compile("s3://([A-Za-z0-9._-]+)((?:/[\\w-][\\w.-]*)*)/?");
+  private static final Pattern S3 = Pattern.compile(LocationKeys.S3_URL);
 
-  /** Parses a location, and the S3 settings whose keys start with {@code key} and a period. */
-  static StoreLocation parse(
-      String key, String text, InstanceConfiguration values, Path dataFolder) {
+  /** Parses a location. For a directory, it ignores the keys of S3. */
+  static StoreLocation parse(LocationKeys keys, SettingValues values, Path dataFolder) {
+    String text = values.get(keys.location());
     Matcher s3 = S3.matcher(text);
     if (!s3.matches()) {
-      if (text.isEmpty() || text.contains(":")) {
-        throw new IllegalArgumentException(
-            key + " needs a location: a directory or s3://BUCKET/PREFIX");
-      }
       return new StoreLocation(text, dataFolder.resolve(text).toAbsolutePath().normalize(), null);
     }
-    String endpoint = values.text(key + ".endpoint", "");
-    if (!endpoint.matches("(https?://[\\w.:\\[\\]-]+/?)?")) {
-      throw new IllegalArgumentException(key + ".endpoint must have the form https://HOST:PORT");
-    }
-    String accessKey = values.text(key + ".accessKey", "");
-    String secretKey =
-        SecretReference.parse(key + ".secretKey", values.text(key + ".secretKey", "")).toString();
+    String accessKey = values.find(keys.accessKey()).orElse("");
+    String secretKey = values.find(keys.secretKey()).orElse(SecretReference.NONE).toString();
     if (accessKey.isEmpty() != secretKey.isEmpty()) {
-      throw new IllegalArgumentException(key + " needs both accessKey and secretKey, or neither");
+      throw new IllegalArgumentException(
+          "set both " + keys.accessKey().key() + " and " + keys.secretKey().key() + ", or neither");
     }
     return new StoreLocation(
         text,
@@ -49,8 +40,8 @@ public record StoreLocation(
         new S3Connector.Address(
             s3.group(1),
             (s3.group(2) + "/").substring(1),
-            endpoint.isEmpty() ? null : URI.create(endpoint),
-            values.text(key + ".region", "us-east-1"),
+            values.find(keys.endpoint()).map(URI::create).orElse(null),
+            values.get(keys.region()),
             accessKey,
             secretKey));
   }

@@ -3,9 +3,7 @@ package io.stillpoint.http.component;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.http.Endpoint;
-import io.stillpoint.http.config.HttpConfiguration;
 import io.stillpoint.http.config.Settings;
-import io.stillpoint.http.config.SettingsException;
 import io.stillpoint.http.server.BindException;
 import io.stillpoint.http.server.HttpServer;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -25,7 +23,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +38,6 @@ import org.slf4j.LoggerFactory;
     configurationPid = Settings.PID,
     immediate = true,
     service = {})
-@Designate(ocd = HttpConfiguration.class)
 public final class HttpComponent {
   private static final Logger LOG = LoggerFactory.getLogger(HttpComponent.class);
 
@@ -107,7 +103,7 @@ public final class HttpComponent {
   private void configure(Map<String, Object> configuration) {
     problem = null;
     awaitingKey = null;
-    Optional<String> unknown = Settings.unknownKeys(configuration);
+    Optional<String> unknown = Settings.SCHEMA.read(configuration).unknownKeys();
     unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", Settings.PID, warning));
     if (server != null && unknown.isPresent()) {
       problem = unknown.get();
@@ -123,7 +119,7 @@ public final class HttpComponent {
 
   private void apply(Map<String, Object> configuration) {
     HttpServer running = server;
-    if (running != null && !Settings.hasKnownKey(configuration)) {
+    if (running != null && Settings.SCHEMA.read(configuration).isEmpty()) {
       // The file was deleted, or an editor truncated it before saving.
       LOG.info(
           "etc/{}.cfg contains no settings; keeping the current ones until the next restart.",
@@ -153,7 +149,7 @@ public final class HttpComponent {
       }
       listen(requested);
       LOG.info("The DynamoDB API listens on {}.", server.address());
-    } catch (SettingsException | BindException e) {
+    } catch (IllegalArgumentException | BindException e) {
       problem = e.getMessage();
       if (server == null) {
         LOG.error("Cannot start the DynamoDB endpoint. {}", problem);

@@ -1,20 +1,24 @@
 package io.stillpoint.http.config;
 
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.listOf;
+import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.pemPath;
+
 import io.netty.util.NetUtil;
-import io.stillpoint.support.config.InstanceConfiguration;
-import java.lang.reflect.Method;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingType;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The validated configuration of the HTTP endpoint.
@@ -46,49 +50,116 @@ public record Settings(
   /** Framework property that overrides the configured port. */
   public static final String PORT_PROPERTY = "stillpoint.http.port";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
+  /** A single colon would introduce a port; an IPv6 address has several. */
+  private static final SettingType<String> HOST_NAME =
+      matching("(?i)(?![^:]*:[^:]*$)[a-z0-9_.:-]+", "a name or address without scheme and port");
 
-  private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[a-z0-9_.:\\[\\]-]+");
-  private static final Pattern NAME = Pattern.compile("[a-z0-9_.:-]+");
-  private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,64}");
-  private static final int MAX_MILLIS = 24 * 60 * 60 * 1000;
+  private static final SettingType<String> ORIGIN =
+      matching(
+          "(?i)[a-z][a-z0-9+.-]*://[a-z0-9_.:\\[\\]-]+",
+          "an origin such as https://app.example.com, without a path or wildcard");
 
-  /** Half of the launcher's shutdown deadline; the backends need the rest to close. */
-  private static final int MAX_STOP_MILLIS = 10_000;
+  /** The keys of {@code etc/io.stillpoint.http.cfg}. */
+  public static final SettingsSchema SCHEMA =
+      new SettingsSchema(SettingsSchema.EmptyValue.PARSED).include(Limits.SCHEMA);
+
+  private static final Setting<String> HOST =
+      SCHEMA
+          .declare("host", new IpAddress())
+          .defaultsTo("127.0.0.1")
+          .overriddenBy(HOST_PROPERTY)
+          .describedAs(
+              "The address to listen on. Any but loopback needs an [access"
+                  + " key](security.md). `--host` overrides it.");
+
+  private static final Setting<Integer> PORT =
+      SCHEMA
+          .declare("port", integer(0, 65_535))
+          .defaultsTo(8000)
+          .overriddenBy(PORT_PROPERTY)
+          .describedAs("The TCP port, or 0 for any free one. `--port` overrides it.");
+
+  private static final Setting<List<String>> HOSTS =
+      SCHEMA
+          .declare("hosts", listOf(HOST_NAME))
+          .defaultsTo("")
+          .describedAs(
+              "Additional `Host` header names to accept on loopback. `localhost`,"
+                  + " `127.0.0.1`, `::1` and the listening address need no entry.");
+
+  private static final Setting<String> TLS_CERTIFICATE =
+      SCHEMA
+          .declare("tlsCertificate", pemPath())
+          .defaultsTo("")
+          .concealed()
+          .describedAs(
+              "The certificate chain, absolute or relative to the data folder. With"
+                  + " `tlsKey`, it enables TLS.");
+
+  private static final Setting<String> TLS_KEY =
+      SCHEMA
+          .declare("tlsKey", pemPath())
+          .defaultsTo("")
+          .concealed()
+          .describedAs("The certificate's unencrypted RSA or EC private key.");
+
+  private static final Setting<List<String>> CORS_ORIGINS =
+      SCHEMA
+          .declare("corsOrigins", listOf(ORIGIN))
+          .defaultsTo("")
+          .describedAs("The origins of the web pages that may send requests.");
+
+  private static final Setting<String> REGION =
+      SCHEMA
+          .declare("region", matching("[a-z0-9-]{1,64}", "a region such as us-east-1"))
+          .defaultsTo("us-east-1")
+          .describedAs("The region in the health response to `GET /`.");
+
+  private static final Setting<Integer> THREADS =
+      SCHEMA
+          .declare("threads", integer(0, 256))
+          .defaultsTo(0)
+          .needsRestart()
+          .describedAs("The number of event loops, or 0 for one per processor.");
 
   /**
-   * Parses a configuration, using the defaults of {@link HttpConfiguration} for absent keys.
+   * Parses a configuration.
    *
-   * @param values the configuration properties; numbers may be given as strings
    * @param property returns a framework property, or null if it is unset
-   * @throws SettingsException for the first invalid value
+   * @throws IllegalArgumentException listing each invalid key and its allowed values
    */
-  public static Settings of(Map<String, ?> values, UnaryOperator<String> property)
-      throws SettingsException {
-    Reader reader = new Reader(values, property);
-    int threads = (int) reader.number("threads", 0, 0, 256);
-    Limits limits =
-        new Limits(
-            (int) reader.number("maxBodyBytes", 16 * 1024 * 1024, 1024, 1 << 30),
-            (int) reader.number("maxConnections", 4096, 1, 1_000_000),
-            (int) reader.number("maxPipelinedRequests", 64, 1, 10_000),
-            (int) reader.number("maxQueuedRequests", 10_000, 1, 10_000_000),
-            queuedBytes(reader.number("maxQueuedBytes", 0, 0, 1L << 40)),
-            (int) reader.number("headerTimeoutMillis", 10_000, 10, MAX_MILLIS),
-            (int) reader.number("bodyTimeoutMillis", 30_000, 10, MAX_MILLIS),
-            (int) reader.number("idleTimeoutMillis", 120_000, 10, MAX_MILLIS),
-            (int) reader.number("writeTimeoutMillis", 30_000, 10, MAX_MILLIS),
-            (int) reader.number("replyTimeoutMillis", 60_000, 10, MAX_MILLIS),
-            stopMillis((int) reader.number("stopTimeoutMillis", 5_000, 0, 60_000)));
+  public static Settings of(Map<String, ?> configuration, UnaryOperator<String> property) {
+    SettingValues values = SCHEMA.read(configuration, property).requireValid();
+    int threads = values.get(THREADS);
+    Path dataFolder = Path.of(Objects.requireNonNullElse(property.apply("stillpoint.data"), ""));
     return new Settings(
-        reader.host(),
-        (int) reader.overridable("port", PORT_PROPERTY, 8000, 0, 65_535),
-        reader.hosts(),
-        reader.region(),
+        values.get(HOST),
+        values.get(PORT),
+        inLowerCase(values.get(HOSTS)),
+        values.get(REGION),
         threads == 0 ? Runtime.getRuntime().availableProcessors() : threads,
-        limits,
-        reader.tls(),
-        reader.corsOrigins());
+        Limits.parse(values),
+        parseTls(values, dataFolder),
+        inLowerCase(values.get(CORS_ORIGINS)));
+  }
+
+  private static TlsFiles parseTls(SettingValues values, Path dataFolder) {
+    String certificate = values.get(TLS_CERTIFICATE);
+    String key = values.get(TLS_KEY);
+    if (certificate.isEmpty() != key.isEmpty()) {
+      throw new IllegalArgumentException("set both tlsCertificate and tlsKey, or neither");
+    }
+    return key.isEmpty()
+        ? null
+        : new TlsFiles(dataFolder.resolve(certificate), dataFolder.resolve(key));
+  }
+
+  private static Set<String> inLowerCase(List<String> names) {
+    Set<String> lowerCase = new HashSet<>();
+    for (String name : names) {
+      lowerCase.add(name.toLowerCase(Locale.ROOT));
+    }
+    return Set.copyOf(lowerCase);
   }
 
   /** Returns whether only this machine can connect. */
@@ -96,160 +167,20 @@ public record Settings(
     return host.startsWith("127.") || host.equals("::1");
   }
 
-  /** Returns a warning that lists unrecognized keys, or empty if there are none. */
-  public static Optional<String> unknownKeys(Map<String, ?> values) {
-    InstanceConfiguration configuration = new InstanceConfiguration(values);
-    for (Method key : HttpConfiguration.class.getDeclaredMethods()) {
-      configuration.text(key.getName(), "");
-    }
-    return configuration.unknownKeys();
-  }
-
-  /** Returns whether the configuration sets any key of {@link HttpConfiguration}. */
-  public static boolean hasKnownKey(Map<String, ?> values) {
-    return Arrays.stream(HttpConfiguration.class.getDeclaredMethods())
-        .anyMatch(key -> values.containsKey(key.getName()));
-  }
-
-  private static int stopMillis(int configured) {
-    if (configured > MAX_STOP_MILLIS) {
-      // Clamp instead of rejecting, because version 0.1 accepted larger values.
-      LOG.warn(
-          "etc/{}.cfg: stopTimeoutMillis is {}; using {} to leave time for closing the "
-              + "databases.",
-          PID,
-          configured,
-          MAX_STOP_MILLIS);
-    }
-    return Math.min(configured, MAX_STOP_MILLIS);
-  }
-
-  /** Resolves 0 to the default: a quarter of the heap, up to 128 MB. */
-  private static long queuedBytes(long configured) {
-    return configured > 0
-        ? configured
-        : Math.min(128L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 4);
-  }
-
-  private record Reader(Map<String, ?> values, UnaryOperator<String> property) {
-    String host() throws SettingsException {
-      String key = "host";
-      String text = property.apply(HOST_PROPERTY);
-      if (text != null) {
-        key = HOST_PROPERTY;
-      } else {
-        text = text("host", "127.0.0.1");
-      }
-      text = text.trim().toLowerCase(Locale.ROOT);
-      if (text.equals("localhost")) {
-        return "127.0.0.1";
+  /** Converts an address to its canonical literal, without a DNS look-up. */
+  private static final class IpAddress implements SettingType<String> {
+    @Override
+    public Optional<String> parse(String text) {
+      if (text.equalsIgnoreCase("localhost")) {
+        return Optional.of("127.0.0.1");
       }
       byte[] address = NetUtil.createByteArrayFromIpAddressString(text);
-      if (address == null) {
-        throw new SettingsException(
-            key
-                + " is \""
-                + text
-                + "\". Use localhost, an IP address of this machine, or 0.0.0.0 for all of them.");
-      }
-      return NetUtil.bytesToIpAddress(address);
+      return address == null ? Optional.empty() : Optional.of(NetUtil.bytesToIpAddress(address));
     }
 
-    TlsFiles tls() throws SettingsException {
-      String certificate = text("tlsCertificate", "").trim();
-      String key = text("tlsKey", "").trim();
-      if (certificate.isEmpty() && key.isEmpty()) {
-        return null;
-      }
-      // Later messages show the paths, so a key that was pasted here must not get that far.
-      if (certificate.isEmpty()
-          || key.isEmpty()
-          || (certificate + key).matches("(?s).*(-----|\\p{Cntrl}).*")) {
-        throw new SettingsException(
-            "tlsCertificate and tlsKey must both be paths of PEM files, or both be absent.");
-      }
-      Path data = Path.of(Objects.requireNonNullElse(property.apply("stillpoint.data"), ""));
-      return new TlsFiles(data.resolve(certificate), data.resolve(key));
-    }
-
-    Set<String> corsOrigins() throws SettingsException {
-      Set<String> origins = new LinkedHashSet<>();
-      for (String part : text("corsOrigins", "").split(",", -1)) {
-        String origin = part.trim().toLowerCase(Locale.ROOT);
-        if (ORIGIN.matcher(origin).matches()) {
-          origins.add(origin);
-        } else if (!origin.isEmpty()) {
-          throw new SettingsException(
-              "corsOrigins has \""
-                  + origin
-                  + "\". Use origins such as https://app.example.com, without a path or wildcard, separated by commas.");
-        }
-      }
-      return Set.copyOf(origins);
-    }
-
-    Set<String> hosts() throws SettingsException {
-      Set<String> names = new LinkedHashSet<>();
-      for (String part : text("hosts", "").split(",", -1)) {
-        String name = part.trim().toLowerCase(Locale.ROOT);
-        if (name.isEmpty()) {
-          continue;
-        }
-        // A single colon introduces a port; an IPv6 address has several.
-        boolean port = name.indexOf(':') >= 0 && name.indexOf(':') == name.lastIndexOf(':');
-        if (port || !NAME.matcher(name).matches()) {
-          throw new SettingsException(
-              "hosts has \""
-                  + name
-                  + "\", which is not a host name. Use names or addresses without scheme and port,"
-                  + " separated by commas.");
-        }
-        names.add(name);
-      }
-      return Set.copyOf(names);
-    }
-
-    String region() throws SettingsException {
-      String region = text("region", "us-east-1").trim();
-      if (!REGION.matcher(region).matches()) {
-        throw new SettingsException(
-            "region is \"" + region + "\". Use a region's name, such as us-east-1.");
-      }
-      return region;
-    }
-
-    long overridable(String key, String override, long defaultValue, long min, long max)
-        throws SettingsException {
-      String text = property.apply(override);
-      return text == null ? number(key, defaultValue, min, max) : number(override, text, min, max);
-    }
-
-    long number(String key, long defaultValue, long min, long max) throws SettingsException {
-      Object value = values.get(key);
-      return value == null ? defaultValue : number(key, value, min, max);
-    }
-
-    private static long number(String key, Object value, long min, long max)
-        throws SettingsException {
-      String text = value.toString().trim();
-      try {
-        long number = Long.parseLong(text);
-        if (number >= min && number <= max) {
-          return number;
-        }
-      } catch (NumberFormatException e) {
-        // Reported below, like an out-of-range value.
-      }
-      throw new SettingsException(
-          key + " is \"" + text + "\". Use a whole number from " + min + " to " + max + ".");
-    }
-
-    private String text(String key, String defaultValue) {
-      Object value = values.get(key);
-      if (value instanceof String[] list) {
-        return String.join(",", list);
-      }
-      return value == null ? defaultValue : value.toString();
+    @Override
+    public String allowed() {
+      return "localhost, an IP address of this machine, or 0.0.0.0 for all of them";
     }
   }
 }

@@ -162,7 +162,7 @@ class HttpComponentTest {
     component.modified(Map.of("port", "many"));
     assertEquals(before, address());
     assertEquals(
-        "port is \"many\". Use a whole number from 0 to 65535.",
+        "port=many: use a whole number from 0 to 65535",
         property("stillpoint.http.configuration.refused"));
     connect(before);
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

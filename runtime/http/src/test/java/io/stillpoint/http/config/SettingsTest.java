@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.reflect.Method;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,20 +15,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("OPS-5")
 class SettingsTest {
-  private static Settings of(Map<String, ?> values) throws SettingsException {
+  private static Settings of(Map<String, ?> values) {
     return Settings.of(values, key -> null);
   }
 
   @Test
-  void defaultsMatchMetatype() throws Exception {
-    Map<String, Object> shown = new HashMap<>();
-    for (Method key : HttpConfiguration.class.getDeclaredMethods()) {
-      shown.put(key.getName(), key.getDefaultValue());
-    }
-    assertEquals(of(shown), of(Map.of()));
+  void appliesDefaults() {
     assertEquals(8000, of(Map.of()).port());
     assertEquals("127.0.0.1", of(Map.of()).host());
-    assertEquals(16_777_216, of(Map.of()).limits().maxBodyBytes());
+    Limits limits = of(Map.of("maxQueuedBytes", 1)).limits();
+    assertEquals(
+        new Limits(16_777_216, 4096, 64, 10_000, 1, 10_000, 30_000, 120_000, 30_000, 60_000, 5_000),
+        limits);
   }
 
   @Test
@@ -40,7 +36,6 @@ class SettingsTest {
     assertEquals(8123, settings.port());
     assertEquals(Set.of("a.example", "::2"), settings.hosts());
     assertEquals(7, settings.limits().maxQueuedRequests());
-    assertEquals(Set.of("x", "y"), of(Map.of("hosts", new String[] {"x", "y"})).hosts());
   }
 
   /** A version 0.1 configuration may contain a larger value. */
@@ -52,8 +47,11 @@ class SettingsTest {
 
   @Test
   void reportsUnknownKeys() {
-    assertEquals(Optional.empty(), Settings.unknownKeys(Map.of("port", 1, "service.pid", "p")));
-    String unknown = Settings.unknownKeys(Map.of("prot", 1, "hosts", "x")).orElseThrow();
+    assertEquals(
+        Optional.empty(),
+        Settings.SCHEMA.read(Map.of("port", 1, "service.pid", "p")).unknownKeys());
+    String unknown =
+        Settings.SCHEMA.read(Map.of("prot", 1, "hosts", "x")).unknownKeys().orElseThrow();
     assertTrue(unknown.startsWith("prot is not known. The keys are body"), unknown);
   }
 
@@ -64,11 +62,11 @@ class SettingsTest {
     Settings settings = Settings.of(Map.of("port", 8000, "host", "127.0.0.1"), framework::get);
     assertEquals(9001, settings.port());
     assertEquals("::1", settings.host());
-    SettingsException error =
+    IllegalArgumentException error =
         assertThrows(
-            SettingsException.class,
+            IllegalArgumentException.class,
             () -> Settings.of(Map.of(), Map.of(Settings.PORT_PROPERTY, "x")::get));
-    assertTrue(error.getMessage().startsWith("stillpoint.http.port is \"x\""));
+    assertTrue(error.getMessage().startsWith("port=x: "));
   }
 
   @ParameterizedTest
@@ -99,10 +97,19 @@ class SettingsTest {
     "region,'a b',us-east-1",
   })
   void reportsKeyValueAndAllowedRange(String key, String value, String form) {
-    SettingsException error = assertThrows(SettingsException.class, () -> of(Map.of(key, value)));
-    assertTrue(error.getMessage().startsWith(key + " "), error.getMessage());
-    assertTrue(error.getMessage().contains("\"" + value + "\""), error.getMessage());
+    IllegalArgumentException error =
+        assertThrows(IllegalArgumentException.class, () -> of(Map.of(key, value)));
+    assertTrue(error.getMessage().startsWith(key + "="), error.getMessage());
+    assertTrue(error.getMessage().contains(value), error.getMessage());
     assertTrue(error.getMessage().contains(form), error.getMessage());
+  }
+
+  @Test
+  void rejectsPastedKeyWithoutQuotingIt() {
+    Map<String, String> values = Map.of("tlsCertificate", "a.pem", "tlsKey", "-----BEGIN hunter2");
+    assertEquals(
+        "tlsKey is malformed: use the path of a PEM file",
+        assertThrows(IllegalArgumentException.class, () -> of(values)).getMessage());
   }
 
   @ParameterizedTest

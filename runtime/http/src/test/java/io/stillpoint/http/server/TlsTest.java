@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.http.config.SettingsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,6 +160,6 @@ class TlsTest extends ServerTest {
     assertTrue(mismatch.contains("does not belong"), mismatch);
     assertThrows(
         BindException.class, () -> start("tlsCertificate", "none.pem", "tlsKey", "none.pem"));
-    assertThrows(SettingsException.class, () -> start("tlsCertificate", "cert.pem"));
+    assertThrows(IllegalArgumentException.class, () -> start("tlsCertificate", "cert.pem"));
   }
 }

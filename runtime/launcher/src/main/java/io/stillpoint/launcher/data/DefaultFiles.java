@@ -3,13 +3,13 @@ package io.stillpoint.launcher.data;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ServerKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -17,7 +17,7 @@ import java.util.Map;
  * Writes the default configuration on the first start, and reads the home instance name from it.
  */
 public final class DefaultFiles {
-  static final String SERVER_FILE = "stillpoint.cfg";
+  static final String SERVER_FILE = ServerKeys.FILE;
 
   /**
    * Factory configuration of the default SQLite instance. File Install 3.7.4 separates the factory
@@ -26,7 +26,7 @@ public final class DefaultFiles {
    */
   static final String INSTANCE_FILE = "io.stillpoint.sqlite-local.cfg";
 
-  private static final String DEFAULT_HOME = "local";
+  private static final String DEFAULT_HOME = ServerKeys.HOME.defaultValue();
 
   private static final String SERVER_TEXT =
       """
@@ -62,22 +62,20 @@ public final class DefaultFiles {
   private DefaultFiles() {}
 
   /**
-   * Completes the operator's files: adds the server settings if absent, and the instance {@value
-   * #DEFAULT_HOME} if the settings use it and no file defines it.
+   * Completes the operator's files: adds the server settings if absent, and the default home
+   * instance if the settings use it and no file defines it.
    */
   static void writeMissing(Path etc, boolean inMemory) throws IOException, LaunchException {
     boolean writable = Files.isWritable(etc);
     if (writable) {
       writeIfAbsent(etc.resolve(SERVER_FILE), SERVER_TEXT);
     }
-    Map<String, String> settings = new HashMap<>(read(etc.resolve(SERVER_FILE)));
-    settings.putIfAbsent("home", DEFAULT_HOME);
+    Map<String, String> settings = read(etc.resolve(SERVER_FILE));
     boolean used =
-        settings.keySet().stream()
-            .anyMatch(
-                key ->
-                    key.matches("home|default|place\\..*")
-                        && settings.get(key).equals(DEFAULT_HOME));
+        ServerKeys.home(settings).equals(DEFAULT_HOME)
+            || settings.keySet().stream()
+                .anyMatch(
+                    key -> ServerKeys.placesTables(key) && settings.get(key).equals(DEFAULT_HOME));
     if (used && definitions(etc, DEFAULT_HOME).isEmpty()) {
       if (!writable) {
         throw new LaunchException(
@@ -126,9 +124,9 @@ public final class DefaultFiles {
     Files.writeString(file, text);
   }
 
-  /** Returns the {@code home} of the {@link #settings}, by default {@value #DEFAULT_HOME}. */
+  /** Returns the {@code home} of the {@link #settings}, or its default. */
   public static String home(Path etc) throws LaunchException {
-    return settings(etc).getOrDefault("home", DEFAULT_HOME);
+    return ServerKeys.home(settings(etc));
   }
 
   /**

@@ -9,6 +9,8 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.status.Status;
 import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.support.config.Setting;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -72,14 +74,18 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
     encoder.setContext(context);
     encoder.setPattern("%msg%n");
     encoder.start();
-    int days = limit(settings, "auditRetentionDays", 90);
-    return LogFiles.open(context, name, encoder, days, limit(settings, "auditRetentionMiB", 1_024));
+    int days = limit(settings, ServerKeys.AUDIT_RETENTION_DAYS);
+    return LogFiles.open(
+        context, name, encoder, days, limit(settings, ServerKeys.AUDIT_RETENTION_MIB));
   }
 
   /** The engine reports an invalid value. Until it is corrected, keep too much, not too little. */
-  private static int limit(Map<String, String> settings, String key, int fallback) {
-    String value = settings.getOrDefault(key, Integer.toString(fallback)).trim();
-    return AuditEvent.RETENTION.matcher(value).matches() ? Integer.parseInt(value) : 99_999;
+  private static int limit(Map<String, String> settings, Setting<Integer> setting) {
+    try {
+      return ServerKeys.SCHEMA.read(settings).get(setting);
+    } catch (IllegalArgumentException e) {
+      return ServerKeys.MAX_AUDIT_RETENTION;
+    }
   }
 
   @Override

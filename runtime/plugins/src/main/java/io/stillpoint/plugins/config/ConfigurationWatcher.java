@@ -11,6 +11,7 @@ import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.ServerKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -47,9 +48,8 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationWatcher implements ConfigurationFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatcher.class);
   private static final long POLL_INTERVAL_MILLIS = 250;
-  private static final String SERVER_PID = "stillpoint";
   private static final List<String> SINGLE_PIDS =
-      List.of(SERVER_PID, "io.stillpoint.http", "io.stillpoint.admin", "io.stillpoint.backup");
+      List.of(ServerKeys.PID, "io.stillpoint.http", "io.stillpoint.admin", "io.stillpoint.backup");
 
   /**
    * One reading of a file. Saving a file unchanged yields another, and so retries a failed update.
@@ -249,7 +249,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private Optional<String> apply(Running running, ConfigurationFile file) throws IOException {
     Optional<String> problem = Optional.empty();
     ConfigurationFile old = running == null ? null : running.file();
-    if (file.pid().equals(SERVER_PID)) {
+    if (file.pid().equals(ServerKeys.PID)) {
       problem = serverProblem(file, old == null ? Map.of() : old.values());
     } else if (old != null && !old.instance().equals(file.instance())) {
       problem = removalProblem(old).map(why -> "The key instance has changed, but " + why);
@@ -281,8 +281,10 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   /** Returns why the server still needs a file, as a clause. */
   private Optional<String> removalProblem(ConfigurationFile file) {
     String instance = file.instance();
-    if (file.pid().equals(SERVER_PID)) {
-      return guard.homeProblem("local").map(why -> "it names the home instance.");
+    if (file.pid().equals(ServerKeys.PID)) {
+      return guard
+          .homeProblem(ServerKeys.HOME.defaultValue())
+          .map(why -> "it names the home instance.");
     }
     if (guard.isHome(instance)) {
       return Optional.of("the instance '" + instance + "' holds this server's metadata store.");
@@ -297,25 +299,26 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
 
   /** Checks the settings of {@code stillpoint.cfg} that refer to something outside the file. */
   private Optional<String> serverProblem(ConfigurationFile file, Map<String, String> old) {
-    String masterKey = file.values().getOrDefault("masterKey", "");
+    String keyName = ServerKeys.MASTER_KEY.key();
+    String masterKey = file.values().getOrDefault(keyName, "");
     try {
-      if (!masterKey.equals(old.get("masterKey"))) {
-        SecretReference.parse("masterKey", masterKey).resolve();
+      if (!masterKey.equals(old.get(keyName))) {
+        SecretReference.parse(keyName, masterKey).resolve();
       }
     } catch (IOException | IllegalArgumentException e) {
-      return Optional.of("masterKey is unusable: " + e.getMessage() + ".");
+      return Optional.of(keyName + " is unusable: " + e.getMessage() + ".");
     }
-    String home = file.values().getOrDefault("home", "local");
+    String home = ServerKeys.home(file.values());
     // After home:move, an unchanged home= still leads to the metadata store.
     return guard
         .homeProblem(home)
-        .filter(problem -> !home.equals(old.getOrDefault("home", "local")))
+        .filter(problem -> !home.equals(ServerKeys.home(old)))
         .or(() -> undefinedInstance(file, old));
   }
 
   /** Finds a placement on an unknown instance, other than those that {@code old} has too. */
   private Optional<String> undefinedInstance(ConfigurationFile file, Map<String, String> old) {
-    if (!file.pid().equals(SERVER_PID)) {
+    if (!file.pid().equals(ServerKeys.PID)) {
       return Optional.empty();
     }
     Set<Object> defined = new HashSet<>();
@@ -325,7 +328,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
         .forEach(service -> defined.add(service.getProperty(BackendProperties.INSTANCE)));
     return new TreeMap<>(file.values())
         .entrySet().stream()
-            .filter(entry -> entry.getKey().matches("default|place\\..*"))
+            .filter(entry -> ServerKeys.placesTables(entry.getKey()))
             .filter(entry -> !defined.contains(entry.getValue()) && !old.entrySet().contains(entry))
             .findFirst()
             .map(entry -> entry + ": no file in etc/ defines this instance.");

@@ -2,9 +2,11 @@ package io.stillpoint.plugins.jar;
 
 import io.stillpoint.plugins.PluginSummary.Signer;
 import io.stillpoint.plugins.TrustMode;
+import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.support.config.ServerKeys.Trust;
+import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,7 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Properties;
+import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -33,15 +35,11 @@ import java.util.stream.Collectors;
  * server itself.
  */
 public final class TrustPolicy {
-  private static final String MODE = "trust";
-  private static final String SHA256 = "trust.sha256";
-  private static final String CERTIFICATES = "trust.certificates";
-
-  private final TrustMode mode;
+  private final Trust mode;
   private final Set<String> pins;
   private final Set<String> certificates;
 
-  private TrustPolicy(TrustMode mode, Set<String> pins, Set<String> certificates) {
+  private TrustPolicy(Trust mode, Set<String> pins, Set<String> certificates) {
     this.mode = mode;
     this.pins = pins;
     this.certificates = certificates;
@@ -54,40 +52,39 @@ public final class TrustPolicy {
    * @throws RejectedJarException if the file is unreadable or the mode is invalid
    */
   public static TrustPolicy read(Path etc) throws RejectedJarException {
-    Path file = etc.resolve("stillpoint.cfg");
-    Properties properties = new Properties();
-    // Read as ISO 8859-1 to match Felix File Install.
-    try (InputStream bytes = Files.newInputStream(file)) {
-      properties.load(bytes);
+    Path file = etc.resolve(ServerKeys.FILE);
+    Map<String, String> configuration;
+    try {
+      configuration = ConfigurationFile.read(file, System::getProperty).values();
     } catch (NoSuchFileException e) {
-      return new TrustPolicy(TrustMode.ANY, Set.of(), Set.of());
-    } catch (IOException | IllegalArgumentException e) {
+      configuration = Map.of();
+    } catch (IOException e) {
       throw new RejectedJarException(
           file + " cannot be read (" + e.getMessage() + "), so no jar is trusted.");
     }
-    String setting = properties.getProperty(MODE, "any").strip().toLowerCase(Locale.ROOT);
-    TrustMode mode =
-        switch (setting) {
-          case "any" -> TrustMode.ANY;
-          case "pinned" -> TrustMode.PINNED;
-          case "signed" -> TrustMode.SIGNED;
-          default ->
-              throw new RejectedJarException(
-                  file
-                      + " sets trust="
-                      + setting
-                      + ", so no jar is trusted; valid values are any, pinned and signed.");
-        };
-    return new TrustPolicy(mode, digests(properties, SHA256), digests(properties, CERTIFICATES));
+    SettingValues values = ServerKeys.SCHEMA.read(configuration);
+    try {
+      return new TrustPolicy(
+          values.get(ServerKeys.TRUST),
+          digests(values.get(ServerKeys.TRUSTED_JARS)),
+          digests(values.get(ServerKeys.TRUSTED_CERTIFICATES)));
+    } catch (IllegalArgumentException e) {
+      throw new RejectedJarException(
+          file + " is invalid (" + e.getMessage() + "), so no jar is trusted.");
+    }
   }
 
   /** Returns the mode, which is never {@code INVALID}. */
   public TrustMode mode() {
-    return mode;
+    return switch (mode) {
+      case ANY -> TrustMode.ANY;
+      case PINNED -> TrustMode.PINNED;
+      case SIGNED -> TrustMode.SIGNED;
+    };
   }
 
-  private static Set<String> digests(Properties properties, String key) {
-    return Arrays.stream(properties.getProperty(key, "").split("[,\\s]+", -1))
+  private static Set<String> digests(String list) {
+    return Arrays.stream(list.split("[,\\s]+", -1))
         .map(digest -> digest.replace(":", "").toLowerCase(Locale.ROOT))
         .filter(digest -> !digest.isEmpty())
         .collect(Collectors.toUnmodifiableSet());
@@ -100,7 +97,7 @@ public final class TrustPolicy {
    * @throws RejectedJarException if the jar is not trusted
    */
   public void check(PluginJar jar, String displayName) throws RejectedJarException {
-    if (mode == TrustMode.PINNED && !pins.contains(jar.sha256())) {
+    if (mode == Trust.PINNED && !pins.contains(jar.sha256())) {
       throw new RejectedJarException(
           displayName
               + " ("
@@ -109,9 +106,9 @@ public final class TrustPolicy {
               + " is "
               + jar.sha256()
               + ". To trust it, add that digest to "
-              + SHA256
+              + ServerKeys.TRUSTED_JARS.key()
               + "; if it was listed before, the jar was changed.");
-    } else if (mode == TrustMode.SIGNED) {
+    } else if (mode == Trust.SIGNED) {
       String problem = signatureProblem(jar.file());
       if (problem != null) {
         throw new RejectedJarException(
@@ -137,7 +134,7 @@ public final class TrustPolicy {
           return "it is signed with the certificate of SHA-256 "
               + digests.get(0)
               + ", which "
-              + CERTIFICATES
+              + ServerKeys.TRUSTED_CERTIFICATES.key()
               + " does not list.";
         }
       }

@@ -2,16 +2,14 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.PluginJar;
-import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -67,8 +65,12 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, Path bundles) {
    */
   List<String> configuredInstances(String pid) {
     Set<String> names = new TreeSet<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(etc, pid + "-*.cfg")) {
-      files.forEach(file -> instance(file).ifPresent(names::add));
+    try {
+      for (Path file : ConfigurationFile.list(etc)) {
+        if (file.getFileName().toString().startsWith(pid + "-")) {
+          instance(file).ifPresent(names::add);
+        }
+      }
     } catch (IOException e) {
       LOG.debug("etc/ cannot be read: {}", e.getMessage());
     }
@@ -77,13 +79,9 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, Path bundles) {
 
   /** Reads the instance name from a file. The backend itself reports a missing or invalid name. */
   private static Optional<String> instance(Path file) {
-    Properties properties = new Properties();
-    // Read as ISO 8859-1 to match Felix File Install.
-    try (InputStream in = Files.newInputStream(file)) {
-      properties.load(in);
-      return Optional.of(
-          InstanceConfiguration.requireName(properties.getProperty("instance", "").strip()));
-    } catch (IOException | IllegalArgumentException e) {
+    try {
+      return InstanceKeys.NAME.parse(ConfigurationFile.read(file, System::getProperty).instance());
+    } catch (IOException e) {
       LOG.debug("{} names no instance: {}", file, e.getMessage());
       return Optional.empty();
     }

@@ -90,7 +90,10 @@ class TrustPolicyTest {
   @Test
   void trustsNothingWithInvalidMode() throws Exception {
     settings("trust=pined");
-    assertTrue(rejection(jar).contains("sets trust=pined, so no jar is trusted"));
+    assertTrue(
+        rejection(jar).contains("(trust=pined: use any, pinned or signed), so no jar is trusted"));
+    settings("trust=${env:STILLPOINT_UNSET}");
+    assertTrue(rejection(jar).contains("so no jar is trusted"));
   }
 
   @Test

@@ -1,19 +1,25 @@
 package io.stillpoint.engine.backend.settings;
 
-import io.stillpoint.support.audit.AuditEvent;
-import io.stillpoint.support.config.InstanceConfiguration;
+import static io.stillpoint.support.config.SettingTypes.constantOf;
+import static io.stillpoint.support.config.SettingTypes.flag;
+import static io.stillpoint.support.config.SettingTypes.integer;
+import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.millis;
+import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
+import static io.stillpoint.support.config.SettingTypes.secret;
+
 import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.support.config.Setting;
+import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.config.SettingsSchema;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * The validated contents of {@code etc/stillpoint.cfg}.
@@ -48,23 +54,6 @@ public record EngineSettings(
     QuotaSettings quotas,
     List<Placement> placements,
     Map<String, List<Placement>> groups) {
-  public static final EngineSettings DEFAULT =
-      new EngineSettings(
-          "local",
-          "us-east-1",
-          "",
-          "",
-          "",
-          Duration.ZERO,
-          AuditData.NONE,
-          "local",
-          false,
-          false,
-          1,
-          QuotaSettings.DEFAULT,
-          List.of(),
-          Map.of());
-
   /** Selects requests other than control-plane changes and denials, which are always recorded. */
   public enum AuditData {
     NONE,
@@ -72,42 +61,79 @@ public record EngineSettings(
     ALL
   }
 
-  private static final String PLACE = "place.";
-  private static final String GROUP = "group.";
+  /** The keys of {@code etc/stillpoint.cfg}, including those that other bundles read. */
+  public static final SettingsSchema SCHEMA =
+      new SettingsSchema(SettingsSchema.EmptyValue.PARSED)
+          .include(ServerKeys.SCHEMA)
+          .include(QuotaSettings.SCHEMA);
 
-  /** Known keys. The plugins bundle reads the trust keys, and the launcher the retention. */
-  private static final Set<String> KEYS =
-      Set.of(
-          "auditData",
-          "auditRetentionDays",
-          "auditRetentionMiB",
-          "burstSeconds",
-          "enforceCapacity",
-          "home",
-          "region",
-          "endpoint",
-          "default",
-          "encryptedAtRest",
-          "instantTables",
-          "masterKey",
-          "newMasterKey",
-          "slowRequestMillis",
-          "streamShards",
-          "trust",
-          "trust.sha256",
-          "trust.certificates");
+  private static final Setting<List<String>> GROUP =
+      SCHEMA
+          .declareFamily("group.<name>", "(?s).*", nonEmptyListOf(Placement.PATTERN))
+          .optional("None")
+          .describedAs("The tables that `backend:swap --group` moves together.");
 
-  private static final Pattern INSTANCE = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-  private static final Pattern BOOLEAN = Pattern.compile("true|false");
-  private static final Pattern TRUST = Pattern.compile("(?i)any|pinned|signed");
-  private static final Pattern AUDIT_DATA = Pattern.compile("none|writes|all");
-  private static final Pattern REGION = Pattern.compile("[a-z0-9-]{1,32}");
-  private static final Pattern ENDPOINT = Pattern.compile("[A-Za-z0-9.\\-\\[\\]:]{1,255}");
-  private static final Pattern MILLIS = Pattern.compile("[0-9]{1,9}");
-  private static final Pattern SHARDS = Pattern.compile("[1-9]|10");
-  private static final Pattern BURST = Pattern.compile("[1-9][0-9]{0,2}");
-  private static final Pattern LIMIT = Pattern.compile("[1-9][0-9]{0,8}");
-  private static final Pattern TABLES = Pattern.compile("[A-Za-z0-9_.*-]{1,255}");
+  private static final Setting<String> REGION =
+      SCHEMA
+          .declare("region", matching("[a-z0-9-]{1,32}", "a region such as us-east-1"))
+          .defaultsTo("us-east-1")
+          .describedAs("The region in table ARNs.");
+
+  private static final Setting<String> ENDPOINT =
+      SCHEMA
+          .declare("endpoint", matching("[A-Za-z0-9.\\-\\[\\]:]{1,255}", "a host and port"))
+          .optional("The address that the client used")
+          .concealed()
+          .describedAs("What DescribeEndpoints returns.");
+
+  private static final Setting<SecretReference> NEW_MASTER_KEY =
+      SCHEMA
+          .declare("newMasterKey", secret())
+          .defaultsTo("")
+          .describedAs("The key that a [rotation](security.md#rotate-the-master-key) changes to.");
+
+  private static final Setting<Boolean> ENCRYPTED_AT_REST =
+      SCHEMA
+          .declare("encryptedAtRest", flag())
+          .defaultsTo("false")
+          .describedAs(
+              "Declares that all storage is [encrypted](../api/README.md#encryption), so"
+                  + " that `SSESpecification` is accepted.");
+
+  static final Setting<Boolean> INSTANT_TABLES =
+      SCHEMA
+          .declare("instantTables", flag())
+          .defaultsTo("false")
+          .describedAs(
+              "Makes table operations [finish before they"
+                  + " respond](../api/README.md#run-tests-written-for-an-emulator)."
+                  + " `--instant-tables` also turns it on.");
+
+  private static final Setting<Integer> STREAM_SHARDS =
+      SCHEMA
+          .declare("streamShards", integer(1, 10))
+          .defaultsTo(1)
+          .describedAs(
+              "The number of shards of a [stream](../api/streams.md) that is enabled from"
+                  + " now on.");
+
+  private static final Setting<Duration> SLOW_REQUEST =
+      SCHEMA
+          .declare("slowRequestMillis", millis(0, 999_999_999))
+          .defaultsTo(0)
+          .describedAs(
+              "[Logs requests](monitoring.md#logs) that take at least this long. 0 logs"
+                  + " none.");
+
+  private static final Setting<AuditData> AUDIT_DATA =
+      SCHEMA
+          .declare("auditData", constantOf(AuditData.class))
+          .defaultsTo("none")
+          .describedAs(
+              "The data requests that the [audit trail](audit.md) records in"
+                  + " `log/audit-data.log`.");
+
+  public static final EngineSettings DEFAULT = of(Map.of());
 
   public EngineSettings {
     Objects.requireNonNull(home, "home");
@@ -150,130 +176,47 @@ public record EngineSettings(
   /**
    * Parses a configuration, using defaults for absent keys.
    *
-   * @throws IllegalArgumentException listing each invalid value with its key and the expected
-   *     syntax
+   * @throws IllegalArgumentException listing each invalid key and its allowed values
    */
   public static EngineSettings of(Map<String, ?> configuration) {
-    List<String> problems = new ArrayList<>();
-    Reader reader = new Reader(new TreeMap<>(configuration), problems);
-    String home = reader.value("home", DEFAULT.home(), INSTANCE, "an instance name");
-    String region = reader.value("region", DEFAULT.region(), REGION, "a region such as us-east-1");
-    String endpoint = reader.value("endpoint", DEFAULT.endpoint(), ENDPOINT, "a host and port");
-    String fallback = reader.value("default", home, INSTANCE, "an instance name");
-    String masterKey = Objects.toString(configuration.get("masterKey"), "").trim();
-    String newMasterKey = Objects.toString(configuration.get("newMasterKey"), "").trim();
-    try {
-      SecretReference.parse("masterKey", masterKey);
-      SecretReference.parse("newMasterKey", newMasterKey);
-    } catch (IllegalArgumentException e) {
-      problems.add(e.getMessage() + ".");
-    }
-    String slowMillis = reader.value("slowRequestMillis", "0", MILLIS, "a number of milliseconds");
-    reader.value("trust", "any", TRUST, "a trust policy");
-    String auditData = reader.value("auditData", "none", AUDIT_DATA, "a kind of request");
-    reader.value("auditRetentionDays", "", AuditEvent.RETENTION, "a number of days");
-    reader.value("auditRetentionMiB", "", AuditEvent.RETENTION, "a size in MiB");
-    boolean encrypted = reader.flag("encryptedAtRest");
-    boolean instant = reader.flag("instantTables");
-    String shards = reader.value("streamShards", "1", SHARDS, "a number from 1 to 10");
-    boolean enforce = reader.flag("enforceCapacity");
-    long burst =
-        reader.number(
-            "burstSeconds", QuotaSettings.DEFAULT.burstSeconds(), BURST, "from 1 to 999 seconds");
-    Map<String, Long> limits = new TreeMap<>();
-    List<Placement> placements = new ArrayList<>();
-    Map<String, List<Placement>> groups = new TreeMap<>();
-    for (String key : reader.configuration().keySet()) {
-      if (key.startsWith(PLACE)) {
-        String instance = reader.value(key, "", INSTANCE, "an instance name");
-        reader.pattern(key, key.substring(PLACE.length()), instance).ifPresent(placements::add);
-      } else if (QuotaSettings.ACCOUNT_LIMIT.matcher(key).matches()) {
-        limits.put(key, reader.number(key, 0, LIMIT, "a positive number"));
-      } else if (key.startsWith(GROUP)) {
-        String group = key.substring(GROUP.length());
-        for (String pattern : reader.configuration().get(key).toString().split(",", -1)) {
-          reader
-              .pattern(key, pattern.trim(), "")
-              .ifPresent(
-                  member -> groups.computeIfAbsent(group, g -> new ArrayList<>()).add(member));
-        }
-      }
-    }
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(String.join(" ", problems));
-    }
+    SettingValues values = SCHEMA.read(configuration).requireValid();
+    String home = values.get(ServerKeys.HOME);
     return new EngineSettings(
         home,
-        region,
-        endpoint,
-        masterKey,
-        newMasterKey,
-        Duration.ofMillis(Long.parseLong(slowMillis)),
-        AuditData.valueOf(auditData.toUpperCase(Locale.ROOT)),
-        fallback,
-        encrypted,
-        instant,
-        Integer.parseInt(shards),
-        new QuotaSettings(enforce, (int) burst, limits),
-        placements,
-        groups);
+        values.get(REGION),
+        values.find(ENDPOINT).orElse(""),
+        values.find(ServerKeys.MASTER_KEY).orElse(SecretReference.NONE).toString(),
+        values.get(NEW_MASTER_KEY).toString(),
+        values.get(SLOW_REQUEST),
+        values.get(AUDIT_DATA),
+        values.find(ServerKeys.DEFAULT_INSTANCE).orElse(home),
+        values.get(ENCRYPTED_AT_REST),
+        values.get(INSTANT_TABLES),
+        values.get(STREAM_SHARDS),
+        QuotaSettings.parse(values),
+        parsePlacements(values),
+        parseGroups(values));
   }
 
-  /** Lists the valid keys for an operator. */
-  static String knownKeys() {
-    return String.join(", ", new TreeSet<>(KEYS))
-        + ", place.<table name pattern>, group.<name>, account.<12 digits or *>.requestsPerSecond, account.<12 digits or *>.maxTables";
+  private static List<Placement> parsePlacements(SettingValues values) {
+    List<Placement> placements = new ArrayList<>();
+    for (String pattern : values.names(ServerKeys.PLACE)) {
+      Setting<String> rule = ServerKeys.PLACE.named(pattern);
+      if (Placement.PATTERN.parse(pattern).isEmpty()) {
+        throw new IllegalArgumentException(
+            rule.key() + ": after 'place.', use " + Placement.PATTERN.allowed());
+      }
+      placements.add(new Placement(pattern, values.get(rule)));
+    }
+    return placements;
   }
 
-  /** Returns the unrecognized keys, sorted. */
-  public static List<String> unknownKeys(Map<String, ?> configuration) {
-    return InstanceConfiguration.unknown(configuration, KEYS).stream()
-        .filter(key -> !key.startsWith(PLACE) && !key.startsWith(GROUP))
-        .filter(key -> !QuotaSettings.ACCOUNT_LIMIT.matcher(key).matches())
-        .toList();
-  }
-
-  private record Reader(Map<String, Object> configuration, List<String> problems) {
-    /** Parses a pattern. If it is invalid, records a problem and returns empty. */
-    Optional<Placement> pattern(String key, String pattern, String instance) {
-      if (TABLES.matcher(pattern).matches()) {
-        return Optional.of(new Placement(pattern, instance));
-      }
-      problems.add(
-          key
-              + ": '"
-              + pattern
-              + "' is not a table name pattern; use only letters, digits, '_', '-', '.' and '*'.");
-      return Optional.empty();
+  private static Map<String, List<Placement>> parseGroups(SettingValues values) {
+    Map<String, List<Placement>> groups = new TreeMap<>();
+    for (String name : values.names(GROUP)) {
+      List<String> patterns = values.get(GROUP.named(name));
+      groups.put(name, patterns.stream().map(pattern -> new Placement(pattern, "")).toList());
     }
-
-    boolean flag(String key) {
-      return Boolean.parseBoolean(value(key, "false", BOOLEAN, "a boolean"));
-    }
-
-    long number(String key, long fallback, Pattern syntax, String expected) {
-      String text = value(key, "", syntax, expected);
-      return syntax.matcher(text).matches() ? Long.parseLong(text) : fallback;
-    }
-
-    String value(String key, String fallback, Pattern syntax, String expected) {
-      Object value = configuration.get(key);
-      if (value == null) {
-        return fallback;
-      }
-      String text = value.toString().trim();
-      if (!syntax.matcher(text).matches()) {
-        problems.add(
-            key
-                + ": '"
-                + text
-                + "' is not "
-                + expected
-                + "; it must match "
-                + syntax.pattern()
-                + ".");
-      }
-      return text;
-    }
+    return groups;
   }
 }

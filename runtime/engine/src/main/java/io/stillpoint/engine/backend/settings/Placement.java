@@ -1,6 +1,8 @@
 package io.stillpoint.engine.backend.settings;
 
 import io.stillpoint.protocol.validation.TableNames;
+import io.stillpoint.support.config.SettingType;
+import io.stillpoint.support.config.SettingTypes;
 import java.util.Comparator;
 import java.util.Objects;
 
@@ -10,6 +12,11 @@ import java.util.Objects;
  * @param pattern a table name in which {@code *} matches any characters
  */
 public record Placement(String pattern, String instance) {
+  /** The type of a setting that is a pattern. */
+  public static final SettingType<String> PATTERN =
+      SettingTypes.matching(
+          "[A-Za-z0-9_.*-]{1,255}", "a table name in which '*' matches any characters");
+
   /**
    * Orders rules by descending number of literal characters, then alphabetically. File order cannot
    * be used, because configuration keys are unordered.

@@ -2,7 +2,7 @@ package io.stillpoint.engine.backend.settings;
 
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.InstanceConfiguration;
+import io.stillpoint.support.config.ServerKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +12,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
-import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +20,8 @@ import org.slf4j.LoggerFactory;
  * a whole; the last valid one, initially {@link EngineSettings#DEFAULT}, stays in effect. Thread
  * safe.
  */
-@Component(service = SettingsSource.class, configurationPid = SettingsSource.PID)
-@Designate(ocd = EngineConfiguration.class)
+@Component(service = SettingsSource.class, configurationPid = ServerKeys.PID)
 public final class SettingsSource {
-  static final String PID = "stillpoint";
-
   private static final Logger LOG = LoggerFactory.getLogger(SettingsSource.class);
 
   private final boolean forceInstantTables;
@@ -39,21 +35,21 @@ public final class SettingsSource {
   @Activate
   public SettingsSource(BundleContext context, Map<String, ?> configuration) {
     forceInstantTables = Boolean.parseBoolean(context.getProperty("stillpoint.instantTables"));
-    status = new ConfigurationStatus(context, PID);
+    status = new ConfigurationStatus(context, ServerKeys.PID);
     configure(configuration);
   }
 
   /** Creates a source from a configuration, for use without OSGi. */
   public SettingsSource(Map<String, ?> configuration) {
     forceInstantTables = false;
-    status = new ConfigurationStatus(null, PID);
+    status = new ConfigurationStatus(null, ServerKeys.PID);
     configure(configuration);
   }
 
   /** Creates a source with fixed settings, for use without OSGi. */
   public SettingsSource(EngineSettings settings) {
     forceInstantTables = false;
-    status = new ConfigurationStatus(null, PID);
+    status = new ConfigurationStatus(null, ServerKeys.PID);
     current = Objects.requireNonNull(settings, "settings");
   }
 
@@ -68,12 +64,10 @@ public final class SettingsSource {
   }
 
   private synchronized void configure(Map<String, ?> configuration) {
-    Optional<String> unknown =
-        InstanceConfiguration.describeUnknown(
-            configuration, EngineSettings.unknownKeys(configuration), EngineSettings.knownKeys());
+    Optional<String> unknown = EngineSettings.SCHEMA.read(configuration).unknownKeys();
     Map<String, Object> effective = new HashMap<>(configuration);
     if (forceInstantTables) {
-      effective.put("instantTables", true);
+      effective.put(EngineSettings.INSTANT_TABLES.key(), true);
     }
     try {
       status.requireKnown(unknown);
@@ -93,7 +87,7 @@ public final class SettingsSource {
   /** Replaces {@code home=} in the current settings, because the metadata store has moved. */
   public synchronized void relocateHome(String instance) {
     Map<String, Object> effective = new HashMap<>(accepted);
-    effective.put("home", instance);
+    effective.put(ServerKeys.HOME.key(), instance);
     current = EngineSettings.of(effective);
   }
 

@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parsing of {@code etc/stillpoint.cfg}. */
 @Tag("OPS-5")
@@ -55,11 +56,10 @@ class EngineSettingsTest {
     IllegalArgumentException error =
         assertThrows(
             IllegalArgumentException.class,
-            () -> EngineSettings.of(Map.of("home", "not a name", "place.a/b", "pg")));
+            () -> EngineSettings.of(Map.of("home", "not a name", "streamShards", 11)));
     assertEquals(
-        "home: 'not a name' is not an instance name; it must match [A-Za-z0-9_-]{1,64}."
-            + " place.a/b: 'a/b' is not a table name pattern; use only letters, digits, '_', "
-            + "'-', '.' and '*'.",
+        "home='not a name': use 1 to 64 letters, digits, '-' and '_'."
+            + " streamShards=11: use a whole number from 1 to 10",
         error.getMessage());
 
     SettingsSource source = new SettingsSource(Map.of("home", "pg"));
@@ -69,21 +69,36 @@ class EngineSettingsTest {
     assertEquals("other", source.current().home());
   }
 
+  /** An unset environment variable yields an empty value, which must not select the default. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"home", "default", "trust", "auditData", "group.a", "account.*.maxTables"})
+  void rejectsEmptyValue(String key) {
+    assertThrows(IllegalArgumentException.class, () -> EngineSettings.of(Map.of(key, "")));
+  }
+
+  @Test
+  void rejectsInvalidPatternInKey() {
+    assertThrows(
+        IllegalArgumentException.class, () -> EngineSettings.of(Map.of("place.a/b", "pg")));
+  }
+
   @Test
   void listsUnknownKeys() {
-    assertEquals(
-        List.of("hoem", "plaec.logs-*"),
-        EngineSettings.unknownKeys(
-            Map.of(
-                "hoem", "pg",
-                "plaec.logs-*", "cold",
-                "home", "pg",
-                "default", "pg",
-                "endpoint", "localhost:8000",
-                "place.logs-*", "cold",
-                "service.pid", "stillpoint",
-                "osgi.ds.satisfying.condition.target", "(osgi.condition.id=true)",
-                "felix.fileinstall.filename", "stillpoint.cfg",
-                "component.id", 1L)));
+    Map<String, ?> configuration =
+        Map.of(
+            "hoem", "pg",
+            "plaec.logs-*", "cold",
+            "account.1.maxTables", "5",
+            "home", "pg",
+            "trust.sha256", "ab",
+            "place.logs-*", "cold",
+            "service.pid", "stillpoint",
+            "osgi.ds.satisfying.condition.target", "(osgi.condition.id=true)",
+            "felix.fileinstall.filename", "stillpoint.cfg",
+            "component.id", 1L);
+    String warning = EngineSettings.SCHEMA.read(configuration).unknownKeys().orElseThrow();
+    assertTrue(
+        warning.startsWith("account.1.maxTables, hoem, plaec.logs-* are not known."), warning);
   }
 }
