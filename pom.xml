@@ -75,8 +75,6 @@
     <felix.framework.version>7.0.5</felix.framework.version>
     <felix.scr.version>2.2.18</felix.scr.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
-    <felix.metatype.version>1.2.4</felix.metatype.version>
-    <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <felix.gogo.runtime.version>1.1.6</felix.gogo.runtime.version>
     <felix.healthcheck.version>2.0.4</felix.healthcheck.version>
     <felix.log.version>1.3.0</felix.log.version>
@@ -265,16 +263,6 @@
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.configadmin</artifactId>
         <version>${felix.configadmin.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.felix</groupId>
-        <artifactId>org.apache.felix.metatype</artifactId>
-        <version>${felix.metatype.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.felix</groupId>
-        <artifactId>org.apache.felix.fileinstall</artifactId>
-        <version>${felix.fileinstall.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>

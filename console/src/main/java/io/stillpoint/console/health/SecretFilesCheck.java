@@ -4,6 +4,7 @@ import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
 import io.stillpoint.console.output.Formats;
+import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.util.Collections;
@@ -25,8 +26,6 @@ import org.osgi.service.component.annotations.Reference;
 @Component(property = {"hc.name=secret files", "hc.tags=" + HealthMonitor.LOGGED})
 public final class SecretFilesCheck implements HealthCheck {
   /** The key under which a configuration has the URI of its file. */
-  private static final String FILE_KEY = "felix.fileinstall.filename";
-
   private final ConfigurationAdmin admin;
 
   @Activate
@@ -38,7 +37,7 @@ public final class SecretFilesCheck implements HealthCheck {
   public Result execute() {
     Configuration[] configurations;
     try {
-      configurations = admin.listConfigurations("(" + FILE_KEY + "=*)");
+      configurations = admin.listConfigurations("(" + ConfigurationFile.URI_PROPERTY + "=*)");
     } catch (IOException | InvalidSyntaxException e) {
       throw new IllegalStateException(e);
     }
@@ -60,7 +59,10 @@ public final class SecretFilesCheck implements HealthCheck {
                     "%s in etc/%s: %s. Restore it; new connections and the next start need it."
                         .formatted(
                             key,
-                            values.get(FILE_KEY).toString().replaceFirst(".*/", ""),
+                            values
+                                .get(ConfigurationFile.URI_PROPERTY)
+                                .toString()
+                                .replaceFirst(".*/", ""),
                             e.getMessage())));
           }
         }

@@ -6,24 +6,29 @@ import static org.ops4j.pax.exam.CoreOptions.composite;
 import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
 import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 
+import io.stillpoint.launcher.framework.ConfigurationLoader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.felix.framework.Felix;
+import org.apache.felix.framework.util.FelixConstants;
 import org.ops4j.pax.exam.ExamSystem;
 import org.ops4j.pax.exam.Option;
 import org.ops4j.pax.exam.TestContainer;
+import org.ops4j.pax.exam.nat.internal.NativeTestContainer;
 import org.ops4j.pax.exam.spi.PaxExamRuntime;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.launch.Framework;
+import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
@@ -86,9 +91,10 @@ public final class FelixServer implements AutoCloseable {
       ExamSystem system =
           PaxExamRuntime.createServerSystem(options(data, etc, port))
               .fork(new Option[] {cleanCaches()});
-      TestContainer container = PaxExamRuntime.createContainer(system);
+      LoadingFactory factory = new LoadingFactory(etc);
+      TestContainer container = new NativeTestContainer(system, factory);
       container.start();
-      BundleContext context = bundleContext(container);
+      BundleContext context = factory.framework.getBundleContext();
       return new FelixServer(container, context, awaitEndpoint(context, home));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -116,24 +122,25 @@ public final class FelixServer implements AutoCloseable {
         frameworkProperty("stillpoint.data").value(data.toString()),
         frameworkProperty("stillpoint.bundles").value(distribution.resolve("bundles").toString()),
         frameworkProperty("stillpoint.http.port").value(Integer.toString(port)),
-        frameworkProperty("felix.fileinstall.dir").value(etc.toString()),
-        frameworkProperty("stillpoint.etc").value(etc.toString()),
-        frameworkProperty("felix.fileinstall.enableConfigSave").value("false"),
-        frameworkProperty("felix.fileinstall.noInitialDelay").value("true"),
-        frameworkProperty("felix.fileinstall.active.level").value("" + Integer.MAX_VALUE),
-        frameworkProperty("felix.fileinstall.poll").value("" + Integer.MAX_VALUE),
-        frameworkProperty("felix.fileinstall.filter").value(".*\\.cfg"));
+        frameworkProperty("stillpoint.etc").value(etc.toString()));
   }
 
-  /** Reads the framework by reflection, because Pax Exam's container has no accessor for it. */
-  private static BundleContext bundleContext(TestContainer container) {
-    try {
-      Field field = container.getClass().getDeclaredField("framework");
-      field.setAccessible(true);
-      return ((Framework) field.get(container)).getBundleContext();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "cannot read the 'framework' field of Pax Exam's container", e);
+  /** Creates a framework that loads {@code etc/} as the launcher's does, and remembers it. */
+  private static final class LoadingFactory implements FrameworkFactory {
+    private final Path etc;
+    private Framework framework;
+
+    LoadingFactory(Path etc) {
+      this.etc = etc;
+    }
+
+    @Override
+    public Framework newFramework(Map<String, String> configuration) {
+      Map<String, Object> properties = new HashMap<>(configuration);
+      properties.put(
+          FelixConstants.SYSTEMBUNDLE_ACTIVATORS_PROP, List.of(new ConfigurationLoader(etc)));
+      framework = new Felix(properties);
+      return framework;
     }
   }
 

@@ -92,7 +92,7 @@ class BuiltServerIT {
     assertTrue(backends.out().get(1).matches("local +sqlite +SERVING .*"), backends::transcript);
     StillpointProcess diag = runExpecting(0, "backend:diag", "local", "--data", data);
     assertTrue(diag.transcript().contains(data + "/etc/"), diag::transcript);
-    // This is the PID that File Install gives, so the file was in effect from the start.
+    // This is the PID that the launcher gives, so the file was in effect from the start.
     assertTrue(diag.transcript().contains("io.stillpoint.sqlite~local"), diag::transcript);
     first.terminate();
     assertEquals(0, first.awaitExit(), first::transcript);
@@ -217,6 +217,17 @@ class BuiltServerIT {
 
       assertStartFails(5, "ort " + port, "--data", "d", "--port", port);
     }
+  }
+
+  /** Config Admin rejects keys that differ only in case. The defaults must not take over. */
+  @Test
+  @Tag("OPS-5")
+  void refusesToStartWithoutFileThatCannotBeLoaded() throws Exception {
+    Path etc = Files.createDirectories(folder.resolve("d/etc"));
+    Files.writeString(etc.resolve("io.stillpoint.backup.cfg"), "store=a\nStore=b\n");
+
+    assertStartFails(
+        6, "io.stillpoint.backup.cfg cannot be loaded: ", "--data", "d", "--port", "0");
   }
 
   @Test

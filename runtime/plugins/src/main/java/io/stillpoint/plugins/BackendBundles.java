@@ -1,6 +1,7 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
+import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.net.URI;
@@ -30,11 +31,9 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
  */
 @Component(service = BackendBundles.class)
 public final class BackendBundles {
-  private static final String FILE_KEY = "felix.fileinstall.filename";
-
-  /** Keys that Config Admin and File Install add. */
+  /** Keys that the server and Config Admin add. */
   private static final Set<String> FRAMEWORK_KEYS =
-      Set.of("service.pid", "service.factoryPid", FILE_KEY);
+      Set.of("service.pid", "service.factoryPid", ConfigurationFile.URI_PROPERTY);
 
   private final BundleContext context;
   private final ConfigurationAdmin configurations;
@@ -124,7 +123,7 @@ public final class BackendBundles {
   private static ConfiguredInstance configured(Configuration configuration) {
     Dictionary<String, Object> properties = configuration.getProperties();
     Object instance = properties.get("instance");
-    Object file = properties.get(FILE_KEY);
+    Object file = properties.get(ConfigurationFile.URI_PROPERTY);
     return new ConfiguredInstance(
         instance == null ? "" : instance.toString(),
         configuration.getPid(),

@@ -17,17 +17,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The contents of a file in {@code etc/}, read as Felix File Install reads it. Immutable.
+ * The contents of a file in {@code etc/}. This is the only reader of such files. It accepts the
+ * names and formats of Felix File Install, which OSGi users know. Immutable.
  *
  * @param name the file name: {@code PID.cfg}, or {@code FACTORY_PID-LABEL.cfg}
  * @param values the settings, without surrounding whitespace. They may contain secrets.
  */
 public record ConfigurationFile(String name, Map<String, String> values) {
+  /**
+   * The property of a configuration that holds the URI of its file. It has File Install's name,
+   * which existing backends know to ignore.
+   */
+  public static final String URI_PROPERTY = "felix.fileinstall.filename";
+
+  /** The location in Config Admin that lets any bundle receive a configuration. */
+  public static final String ANY_BUNDLE = "?";
+
   /** Matches an innermost {@code ${name}}, {@code ${name:-default}} or {@code ${name:+other}}. */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{}]*?)(?::([-+])([^{}]*))?}");
 
   /** Matches a value of File Install's typed format, such as {@code "main"} or {@code I"10"}. */
   private static final Pattern TYPED = Pattern.compile("[A-Za-z]?\"(.*)\"");
+
+  /** Matches an array of that format, such as {@code ["a", "b"]}. */
+  private static final Pattern TYPED_ARRAY = Pattern.compile("[A-Za-z]?\\[\\s*\"(.*)\"[\\s,]*]");
 
   private static final int MAX_SUBSTITUTIONS = 100;
 
@@ -58,9 +71,8 @@ public record ConfigurationFile(String name, Map<String, String> values) {
       raw.load(bytes);
       Map<String, String> values = new HashMap<>();
       raw.forEach((key, value) -> values.put(key.toString(), value.toString().strip()));
-      if (values.values().stream().allMatch(TYPED.asMatchPredicate())) {
-        values.replaceAll(
-            (key, value) -> TYPED.matcher(value).replaceFirst("$1").replaceAll("\\\\(.)", "$1"));
+      if (values.values().stream().allMatch(ConfigurationFile::isTyped)) {
+        values.replaceAll((key, value) -> untyped(value));
       }
       Map<String, String> unsubstituted = Map.copyOf(values);
       UnaryOperator<String> lookup =
@@ -73,6 +85,20 @@ public record ConfigurationFile(String name, Map<String, String> values) {
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  private static boolean isTyped(String value) {
+    return TYPED.matcher(value).matches() || TYPED_ARRAY.matcher(value).matches();
+  }
+
+  /** Converts a typed value to plain text, in which commas separate the elements of an array. */
+  private static String untyped(String value) {
+    Matcher array = TYPED_ARRAY.matcher(value);
+    String text =
+        array.matches()
+            ? array.group(1).replaceAll("\"\\s*,\\s*\"", ",")
+            : TYPED.matcher(value).replaceFirst("$1");
+    return text.replaceAll("\\\\(.)", "$1");
   }
 
   private static String substitute(String key, String value, UnaryOperator<String> lookup) {
@@ -96,8 +122,30 @@ public record ConfigurationFile(String name, Map<String, String> values) {
     return name.substring(0, hasLabel() ? name.indexOf('-') : name.lastIndexOf('.'));
   }
 
+  /** Returns whether the file is one of several for its PID, as that of an instance is. */
   public boolean hasLabel() {
+    return hasLabel(name);
+  }
+
+  /** Like {@link #hasLabel()}, for a file that has not been read. */
+  public static boolean hasLabel(Path file) {
+    return hasLabel(file.getFileName().toString());
+  }
+
+  private static boolean hasLabel(String name) {
     return name.indexOf('-') > 0;
+  }
+
+  /** Returns the part of the name after the first hyphen, or an empty string. */
+  public String label() {
+    return hasLabel() ? name.substring(name.indexOf('-') + 1, name.lastIndexOf('.')) : "";
+  }
+
+  /** Returns what Config Admin is to hold for this file: the values and {@link #URI_PROPERTY}. */
+  public Map<String, Object> properties(Path etc) {
+    Map<String, Object> properties = new HashMap<>(values);
+    properties.put(URI_PROPERTY, etc.resolve(name).toFile().toURI().toString());
+    return properties;
   }
 
   /** Returns the name of the instance that the file defines, or an empty string. */

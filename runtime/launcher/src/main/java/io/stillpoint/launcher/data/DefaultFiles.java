@@ -19,11 +19,7 @@ import java.util.Map;
 public final class DefaultFiles {
   static final String SERVER_FILE = ServerKeys.FILE;
 
-  /**
-   * Factory configuration of the default SQLite instance. File Install 3.7.4 separates the factory
-   * PID from the label at the first hyphen; it does not recognize Config Admin's {@code ~}
-   * separator.
-   */
+  /** The configuration of the default SQLite instance. */
   static final String INSTANCE_FILE = "io.stillpoint.sqlite-local.cfg";
 
   private static final String DEFAULT_HOME = ServerKeys.HOME.defaultValue();
@@ -132,13 +128,13 @@ public final class DefaultFiles {
   /**
    * Returns the server-wide settings.
    *
-   * @throws LaunchException if a file other than an instance's is unreadable. File Install would
-   *     skip it, and leave its component on the defaults.
+   * @throws LaunchException if a file other than an instance's is unreadable, because its component
+   *     must not run on the defaults
    */
   public static Map<String, String> settings(Path etc) throws LaunchException {
     try {
       for (Path file : ConfigurationFile.list(etc)) {
-        if (!file.getFileName().toString().contains("-")) {
+        if (!ConfigurationFile.hasLabel(file)) {
           read(file);
         }
       }

@@ -2,8 +2,8 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.ConfigurationFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -65,16 +65,14 @@ final class PermissionCheck {
    * backups.
    */
   void checkConfigurationReadable(Path etc) throws IOException, LaunchException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(etc, "[!.]*.cfg")) {
-      for (Path file : files) {
-        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-          throw unsafe(
-              "cannot read "
-                  + file
-                  + ". Make it a file that the server's user (uid "
-                  + uid
-                  + ") can read, or remove it.");
-        }
+    for (Path file : ConfigurationFile.list(etc)) {
+      if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+        throw unsafe(
+            "cannot read "
+                + file
+                + ". Make it a file that the server's user (uid "
+                + uid
+                + ") can read, or remove it.");
       }
     }
   }

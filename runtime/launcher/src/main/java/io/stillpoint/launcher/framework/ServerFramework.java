@@ -38,13 +38,16 @@ public final class ServerFramework {
   private static final Logger LOG = LoggerFactory.getLogger(ServerFramework.class);
 
   private final Framework framework;
+  private final ConfigurationLoader loader;
   private final List<BundleFile> bundles;
   private final int startLevel;
   private final FrameworkMonitor monitor = new FrameworkMonitor();
   private volatile boolean startTimedOut;
 
-  private ServerFramework(Framework framework, List<BundleFile> bundles, int startLevel) {
+  private ServerFramework(
+      Framework framework, ConfigurationLoader loader, List<BundleFile> bundles, int startLevel) {
     this.framework = framework;
+    this.loader = loader;
     this.bundles = bundles;
     this.startLevel = startLevel;
   }
@@ -69,10 +72,12 @@ public final class ServerFramework {
       throw new LaunchException(
           ExitStatus.STORAGE, folder.cache() + " cannot be cleared: " + e.getMessage());
     }
-    properties.putAll(fileInstallProperties(folder));
+    ConfigurationLoader loader = new ConfigurationLoader(folder.etc());
+    properties.put(FelixConstants.SYSTEMBUNDLE_ACTIVATORS_PROP, List.of(loader));
     int highest =
         distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
-    return new ServerFramework(new FrameworkFactory().newFramework(properties), bundles, highest);
+    return new ServerFramework(
+        new FrameworkFactory().newFramework(properties), loader, bundles, highest);
   }
 
   private static List<BundleFile> bundlesToInstall(Distribution distribution, DataFolder folder)
@@ -135,27 +140,11 @@ public final class ServerFramework {
   }
 
   /**
-   * Configures File Install to load {@code etc/} into Config Admin once, and never write to it. The
-   * plugins bundle checks and applies later changes.
-   */
-  private static Map<String, String> fileInstallProperties(DataFolder folder) {
-    return Map.of(
-        // A variable, because it would split the path itself at commas.
-        "felix.fileinstall.dir", "${stillpoint.etc}",
-        "felix.fileinstall.filter", "[^.].*\\.(cfg|config)",
-        "felix.fileinstall.tmpdir", folder.cache().resolve("fileinstall").toString(),
-        "felix.fileinstall.enableConfigSave", "false",
-        "felix.fileinstall.noInitialDelay", "true",
-        // It would only watch the folder from this start level on.
-        "felix.fileinstall.active.level", Integer.toString(Integer.MAX_VALUE),
-        "felix.fileinstall.poll", Integer.toString(Integer.MAX_VALUE));
-  }
-
-  /**
    * Installs and starts all bundles, returning early if shutdown begins. Their services may appear
    * later; see {@link Readiness}.
    *
-   * @throws LaunchException if a bundle fails to install or start, or the time limit passes
+   * @throws LaunchException if a bundle fails to install or start, the configuration cannot be
+   *     loaded, or the time limit passes
    */
   public void start(StartupProgress progress) throws LaunchException, InterruptedException {
     try {
@@ -187,6 +176,7 @@ public final class ServerFramework {
       throw e;
     }
     if (!isStopping()) {
+      loader.requireLoaded();
       checkStarted();
     }
   }

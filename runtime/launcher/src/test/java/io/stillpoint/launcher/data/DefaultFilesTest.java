@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DefaultFilesTest {
   @TempDir Path etc;
 
-  /** Felix File Install also accepts comments in any encoding. */
   @Test
   void readsHomeRegardlessOfCommentEncoding() throws Exception {
     Path file = etc.resolve("stillpoint.cfg");

@@ -1,5 +1,8 @@
 package io.stillpoint.plugins.config;
 
+import static io.stillpoint.support.config.ConfigurationFile.ANY_BUNDLE;
+import static io.stillpoint.support.config.ConfigurationFile.URI_PROPERTY;
+
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
@@ -25,18 +28,13 @@ import org.osgi.service.cm.ConfigurationAdmin;
  * change asynchronously, in order. Thread safe.
  */
 record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc) {
-  private static final String FILE_KEY = "felix.fileinstall.filename";
-
-  /** The location that lets any bundle receive a configuration. */
-  private static final String ANY_BUNDLE = "?";
-
   /** A configuration, and the contents of the file when it was applied. */
   record Running(Configuration configuration, String pid, ConfigurationFile file) {}
 
   /** Returns the configurations that came from files. */
   List<Running> running() throws IOException {
     List<Running> all = new ArrayList<>();
-    for (Configuration configuration : list("(" + FILE_KEY + "=*)")) {
+    for (Configuration configuration : list("(" + URI_PROPERTY + "=*)")) {
       try {
         all.add(describe(configuration));
       } catch (IllegalStateException e) {
@@ -51,7 +49,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
     Map<String, String> values = new HashMap<>();
     Collections.list(properties.keys())
         .forEach(key -> values.put(key, properties.get(key).toString().strip()));
-    String name = Path.of(URI.create(values.remove(FILE_KEY))).getFileName().toString();
+    String name = Path.of(URI.create(values.remove(URI_PROPERTY))).getFileName().toString();
     values.remove(ConfigurationAdmin.SERVICE_FACTORYPID);
     String pid = values.remove(Constants.SERVICE_PID);
     return new Running(configuration, pid, new ConfigurationFile(name, values));
@@ -63,9 +61,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
         file.hasLabel()
             ? admin.createFactoryConfiguration(file.pid(), ANY_BUNDLE)
             : admin.getConfiguration(file.pid(), ANY_BUNDLE);
-    Map<String, Object> properties = new HashMap<>(file.values());
-    properties.put(FILE_KEY, etc.resolve(file.name()).toFile().toURI().toString());
-    configuration.update(FrameworkUtil.asDictionary(properties));
+    configuration.update(FrameworkUtil.asDictionary(file.properties(etc)));
     return new Running(configuration, configuration.getPid(), file);
   }
 

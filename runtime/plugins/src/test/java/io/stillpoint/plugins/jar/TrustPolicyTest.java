@@ -77,7 +77,6 @@ class TrustPolicyTest {
     assertEquals("db", read.backend());
   }
 
-  /** Felix File Install accepts such a file too. */
   @Test
   void acceptsLatin1Comments() throws Exception {
     Files.writeString(
