@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,16 +99,18 @@ final class Checkpoint {
 
   /** Decodes a table's entry. Without one, the migration is at its start. */
   static Checkpoint of(TableDefinition table, @Nullable Entry entry) {
+    Optional<TableMigration> migration = table.setting(TableMigration.SETTING);
+    boolean fromExport = migration.filter(each -> !each.export().isEmpty()).isPresent();
     if (entry != null) {
-      return CheckpointFormat.decode(entry.value());
+      return CheckpointFormat.decode(entry.value(), fromExport);
     }
-    String source =
-        table
-            .setting(TableMigration.SETTING)
-            .map(migration -> migration.endpoint() + "/" + migration.table())
-            .orElse("");
+    String source = migration.map(each -> each.endpoint() + "/" + each.table()).orElse("");
+    PassProgress start =
+        fromExport
+            ? new ExportProgress(table.created(), SourceCursor.Checkpoint.START)
+            : ScanProgress.startingAt(table.created());
     return new Checkpoint(
-        new Copying(ScanProgress.startingAt(table.created()), SourceCursor.Checkpoint.START, false),
+        new Copying(start, false),
         null,
         null,
         new Backlog(null, false),
@@ -184,11 +187,11 @@ final class Checkpoint {
     return state instanceof Comparing comparing ? comparing.comparison() : null;
   }
 
-  /** Returns the scan of the first copy or of the running comparison, or null. */
-  @Nullable ScanProgress scan() {
+  /** Returns the progress of the first copy or of the running comparison, or null. */
+  @Nullable PassProgress currentPass() {
     Copying copying = firstCopy();
     if (copying != null) {
-      return copying.scan();
+      return copying.progress();
     }
     ComparisonProgress comparison = comparison();
     return comparison == null ? null : comparison.scan();
@@ -196,8 +199,8 @@ final class Checkpoint {
 
   /** Returns the items of the running pass, or else of the last one. */
   long scanned() {
-    ScanProgress scan = scan();
-    return scan == null ? lastPass.items() : scan.items();
+    PassProgress pass = currentPass();
+    return pass == null ? lastPass.items() : pass.items();
   }
 
   /** Returns the repairs of the running comparison, or else of the last pass. */
@@ -234,17 +237,13 @@ final class Checkpoint {
   /** Records how much of the export has been loaded. */
   void advanceExport(SourceCursor.Checkpoint position) {
     Copying copying = require(Copying.class);
-    ScanProgress scan = copying.scan();
-    state =
-        new Copying(
-            new ScanProgress(scan.started(), position.items(), scan.openSegments()),
-            position,
-            copying.comparesNext());
+    Instant started = copying.progress().started();
+    state = new Copying(new ExportProgress(started, position), copying.comparesNext());
   }
 
   void completeCopy(Instant now) {
     Copying copying = require(Copying.class);
-    recordPass(copying.scan(), 0, now);
+    recordPass(copying.progress(), 0, now);
     state =
         copying.comparesNext()
             ? new Comparing(ComparisonProgress.startingAt(now), false)
@@ -259,7 +258,7 @@ final class Checkpoint {
   /** Starts a comparison, now or after the first copy, unless the migration is busy otherwise. */
   void requestComparison(Instant now) {
     if (state instanceof Copying copying) {
-      state = new Copying(copying.scan(), copying.export(), true);
+      state = new Copying(copying.progress(), true);
     } else if (state instanceof CatchingUp || state instanceof Following) {
       state = new Comparing(ComparisonProgress.startingAt(now), state instanceof Following);
     }
@@ -297,8 +296,8 @@ final class Checkpoint {
     }
   }
 
-  private void recordPass(ScanProgress scan, long differences, Instant now) {
-    lastPass = new Pass(scan.items(), differences, Duration.between(scan.started(), now).abs());
+  private void recordPass(PassProgress pass, long differences, Instant now) {
+    lastPass = new Pass(pass.items(), differences, Duration.between(pass.started(), now).abs());
   }
 
   /** Returns whether {@link #requestFinish} is allowed. */

@@ -4,16 +4,13 @@ import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
-import static io.stillpoint.engine.codec.FieldType.LINES;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
-import static java.util.Objects.requireNonNullElse;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Fields;
@@ -32,271 +29,213 @@ import io.stillpoint.migration.MigrationState.Copying;
 import io.stillpoint.migration.MigrationState.Draining;
 import io.stillpoint.migration.MigrationState.FinalComparison;
 import io.stillpoint.migration.MigrationState.FinishRequest;
-import io.stillpoint.migration.MigrationState.Finishing;
 import io.stillpoint.migration.MigrationState.Following;
 import io.stillpoint.migration.MigrationState.Stopped;
 import io.stillpoint.migration.ScanProgress.Segment;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a {@link Checkpoint} to and from its stored form, a flat JSON object. That form spells
- * the state as a phase and flags, and an absent value as an empty string, 0 or the epoch. No other
- * class knows these markers.
+ * Converts a {@link Checkpoint} to and from JSON. The state is an object with its {@code type} and
+ * only its own data, and absent values are left out. {@link FlatCheckpoint} reads format 1.
  */
 final class CheckpointFormat {
-  /** The position of a segment that has been scanned to its end. */
-  private static final String DONE = "done";
+  private static final String KIND = "migration checkpoint";
+  private static final int FORMAT = 2;
 
   /** The constant names are stored. */
-  private enum Phase {
-    COPYING,
-    CATCHING_UP,
-    FOLLOWING
+  private enum StateType {
+    COPYING(Copying.class),
+    CATCHING_UP(CatchingUp.class),
+    FOLLOWING(Following.class),
+    COMPARING(Comparing.class),
+    DRAINING(Draining.class),
+    FINAL_COMPARISON(FinalComparison.class),
+    COMPARED(Compared.class),
+    STOPPED(Stopped.class);
+
+    private final Class<? extends MigrationState> type;
+
+    StateType(Class<? extends MigrationState> type) {
+      this.type = type;
+    }
+
+    static StateType of(MigrationState state) {
+      return Arrays.stream(values())
+          .filter(each -> each.type.isInstance(state))
+          .findAny()
+          .orElseThrow();
+    }
   }
 
-  private static final FinishRequest NO_REQUEST = new FinishRequest(0, Instant.EPOCH);
-  private static final Listing NO_LISTING = new Listing("", 0, Instant.EPOCH);
-  private static final StreamPosition NO_STREAM = new StreamPosition("", List.of());
+  private static final FieldType<Duration> MILLIS =
+      LONG.as("a duration", Duration::ofMillis, Duration::toMillis);
 
-  /** One line for each segment: its last key, nothing before its first page, or {@link #DONE}. */
-  private static final FieldType<List<Segment>> OPEN_SEGMENTS =
-      TEXT.as(
-          "a list of segments", CheckpointFormat::parseSegments, CheckpointFormat::formatSegments);
+  private static final FieldType<Segment> SEGMENT =
+      objectOf(
+          fields ->
+              new Segment(
+                  fields.required("number", INT, Segment::number),
+                  fields.optional("after", TEXT, Segment::after)));
 
-  private static final Layout<FinishRequest> REQUEST =
-      fields ->
-          new FinishRequest(
-              fields.required("quietSeconds", LONG, FinishRequest::quietSeconds),
-              fields.required("finishExpires", ISO_TIME, FinishRequest::expires));
+  private static final FieldType<ScanProgress> SCAN =
+      objectOf(
+          fields ->
+              new ScanProgress(
+                  fields.required("started", ISO_TIME, ScanProgress::started),
+                  fields.required("items", LONG, ScanProgress::items),
+                  fields.required("openSegments", listOf(SEGMENT), ScanProgress::openSegments)));
 
-  private static final Layout<Listing> LISTING =
-      fields ->
-          new Listing(
-              fields.required("sourceId", TEXT, Listing::tableId),
-              fields.required("total", LONG, Listing::items),
-              fields.required("listed", ISO_TIME, Listing::time));
+  /** A migration uses neither the bytes nor the errors of a position. */
+  private static final FieldType<ExportProgress> EXPORT =
+      objectOf(
+          fields ->
+              new ExportProgress(
+                  fields.required("started", ISO_TIME, ExportProgress::started),
+                  new SourceCursor.Checkpoint(
+                      fields.required("parts", INT, export -> export.position().parts()),
+                      fields.required("offset", LONG, export -> export.position().offset()),
+                      fields.required("items", LONG, ExportProgress::items),
+                      0)));
+
+  private static final FieldType<ComparisonProgress> COMPARISON =
+      objectOf(
+          fields ->
+              new ComparisonProgress(
+                  fields.required("scan", SCAN, ComparisonProgress::scan),
+                  fields.optional("extrasFrom", HEX_KEY, ComparisonProgress::extrasFrom),
+                  fields.required("differences", LONG, ComparisonProgress::differences)));
+
+  private static final FieldType<FinishRequest> REQUEST =
+      objectOf(
+          fields ->
+              new FinishRequest(
+                  fields.required("quietSeconds", LONG, FinishRequest::quietSeconds),
+                  fields.required("expires", ISO_TIME, FinishRequest::expires)));
+
+  private static final FieldType<Listing> LISTING =
+      objectOf(
+          fields ->
+              new Listing(
+                  fields.required("tableId", TEXT, Listing::tableId),
+                  fields.required("items", LONG, Listing::items),
+                  fields.required("time", ISO_TIME, Listing::time)));
+
+  private static final FieldType<StreamPosition> STREAM =
+      objectOf(
+          fields ->
+              new StreamPosition(
+                  fields.required("arn", TEXT, StreamPosition::arn),
+                  new ArrayList<>(
+                      fields.required(
+                          "shards", listOf(objectOf(Shard::layout)), StreamPosition::shards))));
+
+  private static final FieldType<Pass> PASS =
+      objectOf(
+          fields ->
+              new Pass(
+                  fields.required("items", LONG, Pass::items),
+                  fields.required("differences", LONG, Pass::differences),
+                  fields.optional("millis", MILLIS, Pass::duration)));
 
   private static final Layout<Backlog> BACKLOG =
       fields ->
           new Backlog(
-              nullIfEpoch(
-                  fields.required("synced", ISO_TIME, backlog -> orEpoch(backlog.synced()))),
+              fields.optional("synced", ISO_TIME, Backlog::synced),
               fields.required("dirty", BOOLEAN, Backlog::dirty));
-
-  private static final Layout<StreamPosition> STREAM =
-      fields ->
-          new StreamPosition(
-              fields.required("streamArn", TEXT, StreamPosition::arn),
-              new ArrayList<>(
-                  fields.required(
-                      "shards", listOf(objectOf(Shard::layout)), StreamPosition::shards)));
 
   private static final Layout<Messages> MESSAGES =
       fields ->
           new Messages(
               fields.required("source", TEXT, Messages::source),
               fields.required("problem", TEXT, Messages::problem),
-              fields.required("notes", LINES, Messages::notes));
-
-  private static final RecordCodec<Checkpoint> CODEC =
-      RecordCodec.json("migration checkpoint", CheckpointFormat::layout);
+              fields.required("notes", listOf(TEXT), Messages::notes));
 
   private CheckpointFormat() {}
 
   static Bytes encode(Checkpoint checkpoint) {
-    return CODEC.encode(checkpoint);
+    return RecordCodec.json(KIND, CheckpointFormat::checkpoint).encode(checkpoint);
   }
 
-  /** Throws {@link UnreadableRecordException} if the value is damaged. */
-  static Checkpoint decode(Bytes value) {
-    return CODEC.decode(value);
+  /**
+   * Reads a checkpoint of either format.
+   *
+   * @param fromExport whether the migration loads an export, which format 1 does not say
+   * @throws UnreadableRecordException if the value is damaged or has a newer format
+   */
+  static Checkpoint decode(Bytes value, boolean fromExport) {
+    Layout<Checkpoint> eitherFormat =
+        fields -> {
+          FlatCheckpoint flat = new FlatCheckpoint(fields, fromExport);
+          return flat.isPresent() ? flat.read() : checkpoint(fields);
+        };
+    return RecordCodec.json(KIND, eitherFormat).decode(value);
   }
 
-  private static Checkpoint layout(Fields<Checkpoint> fields) {
-    Flags flags = fields.inline(Flags.LAYOUT, Flags::of);
-    Passes passes = fields.inline(Passes.LAYOUT, Passes::of);
-    Listing listing =
-        fields.inline(LISTING, checkpoint -> requireNonNullElse(checkpoint.listing(), NO_LISTING));
-    Backlog backlog = fields.inline(BACKLOG, Checkpoint::backlog);
-    StreamPosition stream =
-        fields.inline(STREAM, checkpoint -> requireNonNullElse(checkpoint.stream(), NO_STREAM));
+  private static Checkpoint checkpoint(Fields<Checkpoint> fields) {
+    fields.format("format", FORMAT);
     return new Checkpoint(
-        flags.toState(passes),
-        listing.tableId().isEmpty() ? null : listing,
-        stream.arn().isEmpty() ? null : stream,
-        backlog,
-        passes.toLastPass(),
-        nullIfEpoch(passes.compared()),
+        fields.required("state", objectOf(CheckpointFormat::state), Checkpoint::state),
+        fields.optional("listing", LISTING, Checkpoint::listing),
+        fields.optional("stream", STREAM, Checkpoint::stream),
+        fields.inline(BACKLOG, Checkpoint::backlog),
+        fields.required("lastPass", PASS, Checkpoint::lastPass),
+        fields.optional("compared", ISO_TIME, Checkpoint::compared),
         fields.inline(MESSAGES, Checkpoint::messages));
   }
 
-  /**
-   * The stored form of the state.
-   *
-   * @param comparing whether a comparison is running or, during the first copy, follows it
-   * @param trustsStream null unless the state is {@link Draining}
-   * @param repairedBefore null unless the state is {@link FinalComparison}
-   * @param confirmed null unless the state is {@link Compared}
-   */
-  private record Flags(
-      Phase phase,
-      boolean stopped,
-      boolean comparing,
-      FinishRequest request,
-      @Nullable Boolean trustsStream,
-      @Nullable Long repairedBefore,
-      @Nullable Boolean confirmed) {
-    static final Layout<Flags> LAYOUT =
-        fields ->
-            new Flags(
-                fields.required("phase", enumOf(Phase.class), Flags::phase),
-                fields.required("stopped", BOOLEAN, Flags::stopped),
-                fields.required("comparing", BOOLEAN, Flags::comparing),
-                fields.inline(REQUEST, Flags::request),
-                fields.optional("trustsStream", BOOLEAN, Flags::trustsStream),
-                fields.optional("repairedBefore", LONG, Flags::repairedBefore),
-                fields.optional("confirmed", BOOLEAN, Flags::confirmed));
-
-    static Flags of(Checkpoint checkpoint) {
-      MigrationState state = checkpoint.state();
-      Copying copying = checkpoint.firstCopy();
-      return new Flags(
-          phaseOf(checkpoint),
-          state instanceof Stopped,
-          copying == null ? checkpoint.comparison() != null : copying.comparesNext(),
-          state instanceof Finishing finishing ? finishing.request() : NO_REQUEST,
-          state instanceof Draining draining ? draining.trustsStream() : null,
-          state instanceof FinalComparison comparison ? comparison.repairedBefore() : null,
-          state instanceof Compared ? true : null);
-    }
-
-    private static Phase phaseOf(Checkpoint checkpoint) {
-      MigrationState state = checkpoint.state();
-      if (checkpoint.firstCopy() != null) {
-        return Phase.COPYING;
-      } else if (state instanceof Comparing comparing) {
-        return comparing.caughtUp() ? Phase.FOLLOWING : Phase.CATCHING_UP;
-      }
-      return state instanceof CatchingUp ? Phase.CATCHING_UP : Phase.FOLLOWING;
-    }
-
-    MigrationState toState(Passes passes) {
-      if (stopped) {
-        return new Stopped(phase == Phase.COPYING ? passes.toCopying(comparing) : null);
-      } else if (phase == Phase.COPYING) {
-        return passes.toCopying(comparing);
-      } else if (repairedBefore != null) {
-        return new FinalComparison(request, passes.toComparison(), repairedBefore);
-      } else if (confirmed != null) {
-        return new Compared(request);
-      } else if (comparing) {
-        return new Comparing(passes.toComparison(), phase == Phase.FOLLOWING);
-      } else if (request.quietSeconds() > 0) {
-        return new Draining(request, requireNonNullElse(trustsStream, false));
-      }
-      return phase == Phase.FOLLOWING ? new Following() : new CatchingUp();
-    }
+  private static MigrationState state(Fields<MigrationState> fields) {
+    return switch (fields.required("type", enumOf(StateType.class), StateType::of)) {
+      case COPYING -> fields.inline(CheckpointFormat::copying, Copying.class::cast);
+      case CATCHING_UP -> new CatchingUp();
+      case FOLLOWING -> new Following();
+      case COMPARING -> fields.inline(CheckpointFormat::comparing, Comparing.class::cast);
+      case DRAINING -> fields.inline(CheckpointFormat::draining, Draining.class::cast);
+      case FINAL_COMPARISON ->
+          fields.inline(CheckpointFormat::finalComparison, FinalComparison.class::cast);
+      case COMPARED -> fields.inline(CheckpointFormat::compared, Compared.class::cast);
+      case STOPPED -> fields.inline(CheckpointFormat::stopped, Stopped.class::cast);
+    };
   }
 
-  /**
-   * The stored form of the current pass over the source, and of the last complete one.
-   *
-   * @param parts with {@code offset}, the position in an export
-   * @param passItems with {@code passMillis}, the last complete pass; null if it was not measured
-   */
-  private record Passes(
-      List<Segment> openSegments,
-      long scanned,
-      Instant scanStarted,
-      int parts,
-      long offset,
-      @Nullable EntryKey extrasFrom,
-      long differences,
-      Instant compared,
-      @Nullable Long passItems,
-      @Nullable Long passMillis) {
-    static final Layout<Passes> LAYOUT =
-        fields ->
-            new Passes(
-                fields.required("segments", OPEN_SEGMENTS, Passes::openSegments),
-                fields.required("scanned", LONG, Passes::scanned),
-                fields.required("scanStarted", ISO_TIME, Passes::scanStarted),
-                fields.required("parts", INT, Passes::parts),
-                fields.required("offset", LONG, Passes::offset),
-                fields.optional("extrasFrom", HEX_KEY, Passes::extrasFrom),
-                fields.required("differences", LONG, Passes::differences),
-                fields.required("compared", ISO_TIME, Passes::compared),
-                fields.optional("passItems", LONG, Passes::passItems),
-                fields.optional("passMillis", LONG, Passes::passMillis));
-
-    static Passes of(Checkpoint checkpoint) {
-      ScanProgress scan = checkpoint.scan();
-      Copying copying = checkpoint.firstCopy();
-      var export = copying == null ? SourceCursor.Checkpoint.START : copying.export();
-      ComparisonProgress comparison = checkpoint.comparison();
-      Duration measured = checkpoint.lastPass().duration();
-      return new Passes(
-          scan == null ? List.of() : scan.openSegments(),
-          checkpoint.scanned(),
-          scan == null ? Instant.EPOCH : scan.started(),
-          export.parts(),
-          export.offset(),
-          comparison == null ? null : comparison.extrasFrom(),
-          checkpoint.differences(),
-          orEpoch(checkpoint.compared()),
-          measured == null ? null : checkpoint.lastPass().items(),
-          measured == null ? null : measured.toMillis());
-    }
-
-    Copying toCopying(boolean comparesNext) {
-      return new Copying(
-          toScan(), new SourceCursor.Checkpoint(parts, offset, scanned, 0), comparesNext);
-    }
-
-    ComparisonProgress toComparison() {
-      return new ComparisonProgress(toScan(), extrasFrom, differences);
-    }
-
-    Pass toLastPass() {
-      return passItems == null || passMillis == null
-          ? new Pass(scanned, differences, null)
-          : new Pass(passItems, differences, Duration.ofMillis(passMillis));
-    }
-
-    private ScanProgress toScan() {
-      return new ScanProgress(scanStarted, scanned, openSegments);
-    }
+  private static Copying copying(Fields<Copying> fields) {
+    ExportProgress export = fields.optional("export", EXPORT, CheckpointFormat::exportOf);
+    return new Copying(
+        export != null ? export : fields.required("scan", SCAN, c -> (ScanProgress) c.progress()),
+        fields.required("comparesNext", BOOLEAN, Copying::comparesNext));
   }
 
-  private static List<Segment> parseSegments(String text) {
-    String[] positions = text.split("\n", -1);
-    List<Segment> open = new ArrayList<>();
-    for (int number = 0; number < SourceTable.SEGMENTS; number++) {
-      String position = positions[number];
-      if (!position.equals(DONE)) {
-        open.add(new Segment(number, position.isEmpty() ? null : position));
-      }
-    }
-    return open;
+  private static @Nullable ExportProgress exportOf(Copying copying) {
+    return copying.progress() instanceof ExportProgress export ? export : null;
   }
 
-  private static String formatSegments(List<Segment> open) {
-    String[] positions = new String[SourceTable.SEGMENTS];
-    Arrays.fill(positions, DONE);
-    open.forEach(segment -> positions[segment.number()] = requireNonNullElse(segment.after(), ""));
-    return String.join("\n", positions);
+  private static Comparing comparing(Fields<Comparing> fields) {
+    return new Comparing(
+        fields.required("comparison", COMPARISON, Comparing::comparison),
+        fields.required("caughtUp", BOOLEAN, Comparing::caughtUp));
   }
 
-  private static Instant orEpoch(@Nullable Instant time) {
-    return requireNonNullElse(time, Instant.EPOCH);
+  private static Draining draining(Fields<Draining> fields) {
+    return new Draining(
+        fields.required("request", REQUEST, Draining::request),
+        fields.required("trustsStream", BOOLEAN, Draining::trustsStream));
   }
 
-  private static @Nullable Instant nullIfEpoch(Instant time) {
-    return time.equals(Instant.EPOCH) ? null : time;
+  private static FinalComparison finalComparison(Fields<FinalComparison> fields) {
+    return new FinalComparison(
+        fields.required("request", REQUEST, FinalComparison::request),
+        fields.required("comparison", COMPARISON, FinalComparison::comparison),
+        fields.required("repairedBefore", LONG, FinalComparison::repairedBefore));
+  }
+
+  private static Compared compared(Fields<Compared> fields) {
+    return new Compared(fields.required("request", REQUEST, Compared::request));
+  }
+
+  private static Stopped stopped(Fields<Stopped> fields) {
+    return new Stopped(
+        fields.optional("unfinished", objectOf(CheckpointFormat::copying), Stopped::unfinished));
   }
 }

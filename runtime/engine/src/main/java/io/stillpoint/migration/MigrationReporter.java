@@ -122,13 +122,13 @@ final class MigrationReporter {
   }
 
   private Progress progress(Checkpoint checkpoint, boolean migrating) {
-    ScanProgress scan = checkpoint.scan();
+    PassProgress pass = checkpoint.currentPass();
     Checkpoint.Listing source = checkpoint.listing();
-    if (!migrating || scan == null || source == null) {
+    if (!migrating || pass == null || source == null) {
       return new Progress(checkpoint.scanned(), 0, Duration.ZERO);
     }
-    long total = source.items() < scan.items() ? 0 : source.items();
-    return new Progress(scan.items(), total, since(scan.started()));
+    long total = source.items() < pass.items() ? 0 : source.items();
+    return new Progress(pass.items(), total, since(pass.started()));
   }
 
   /** Scales the last pass to the source's current size, and allows for the rate limit. */

@@ -1,6 +1,5 @@
 package io.stillpoint.migration;
 
-import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.migration.admin.Migrations;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,8 +15,7 @@ sealed interface MigrationState {
    *
    * @param comparesNext whether a comparison follows, at an operator's request or to close a gap
    */
-  record Copying(ScanProgress scan, SourceCursor.Checkpoint export, boolean comparesNext)
-      implements MigrationState {
+  record Copying(PassProgress progress, boolean comparesNext) implements MigrationState {
     @Override
     public Migrations.State shown() {
       return Migrations.State.COPYING;

@@ -100,8 +100,8 @@ final class MigrationWorker implements AutoCloseable {
     try {
       return advance();
     } catch (SourceException e) {
-      ScanProgress scan = checkpoint.scan();
-      if (scan != null && e.is(SourceException.CURSOR_REFUSED)) {
+      if (checkpoint.currentPass() instanceof ScanProgress scan
+          && e.is(SourceException.CURSOR_REFUSED)) {
         restart(scan, e);
       }
       throw e;
@@ -199,9 +199,9 @@ final class MigrationWorker implements AutoCloseable {
       return;
     }
     boolean complete =
-        source.migration().export().isEmpty()
-            ? reader.scan(copying.scan(), new TableSink(copy, updates.sizer(), resumed), until)
-            : loadExport(copying.export(), until);
+        copying.progress() instanceof ScanProgress scan
+            ? reader.scan(scan, new TableSink(copy, updates.sizer(), resumed), until)
+            : loadExport(((ExportProgress) copying.progress()).position(), until);
     if (complete) {
       checkpoint.completeCopy(context.now());
       context.control().sizes().invalidate(table.id());

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** How far a parallel scan of the source has come. Thread-safe. */
-final class ScanProgress {
+final class ScanProgress implements PassProgress {
   /**
    * A segment that has not been read to its end.
    *
@@ -61,11 +61,13 @@ final class ScanProgress {
     }
   }
 
-  synchronized Instant started() {
+  @Override
+  public synchronized Instant started() {
     return started;
   }
 
-  synchronized long items() {
+  @Override
+  public synchronized long items() {
     return items;
   }
 

@@ -29,6 +29,10 @@ final class Shard {
 
   private static final int CLOCK_TOLERANCE_MINUTES = 5;
 
+  /** Lower than any sequence number. */
+  private static final String NO_RECORD = "0";
+
+  /** The constant names are stored. */
   enum Status {
     /** Reading will begin at the end. Nothing may be copied before it has. */
     UNANCHORED,
@@ -39,7 +43,10 @@ final class Shard {
   }
 
   final String id;
+
+  /** The ID of the shard that this one continues; empty if the source names none. */
   final String parent;
+
   Status status;
 
   /** Every record before this time has been read. */
@@ -48,7 +55,10 @@ final class Shard {
   /** The time of the last record, or before there is one, the shard's earliest possible start. */
   private Instant position;
 
-  private String sequence = "0";
+  /** The sequence number of the last record, or {@link #NO_RECORD}. */
+  private String sequence = NO_RECORD;
+
+  /** Where reading continues; empty if the shard is closed or has to be opened. */
   private String iterator = "";
 
   /** An empty page need not be the end of a shard, so this many must follow before it counts. */
@@ -111,7 +121,7 @@ final class Shard {
    */
   private void open(SourceTable source, String streamArn, Instant now) {
     boolean latest = status == Status.UNANCHORED;
-    boolean resumes = !sequence.equals("0") && position.plus(RETENTION).isAfter(now);
+    boolean resumes = !sequence.equals(NO_RECORD) && position.plus(RETENTION).isAfter(now);
     iterator =
         text(
             source.call(

@@ -2,8 +2,11 @@ package io.stillpoint.migration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.migration.ScanProgress.Segment;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +34,8 @@ class CheckpointFormatTest {
   /** Decodes a stored record, and passes it through the current encoder. */
   private static Checkpoint open(String phase, boolean stopped, boolean comparing, int quiet) {
     Bytes stored = Bytes.utf8(STORED.formatted(phase, stopped, comparing, quiet));
-    return CheckpointFormat.decode(CheckpointFormat.encode(CheckpointFormat.decode(stored)));
+    return CheckpointFormat.decode(
+        CheckpointFormat.encode(CheckpointFormat.decode(stored, false)), false);
   }
 
   @ParameterizedTest
@@ -57,6 +61,14 @@ class CheckpointFormatTest {
   }
 
   @Test
+  void refusesANewerFormat() {
+    Bytes stored = Bytes.utf8("{\"format\":3}");
+    Exception refusal =
+        assertThrows(UnreadableRecordException.class, () -> CheckpointFormat.decode(stored, false));
+    assertTrue(refusal.getMessage().contains("Use a newer Stillpoint"), refusal.getMessage());
+  }
+
+  @Test
   void resumesAStoppedCopyAndThenClosesItsGap() {
     Instant now = Instant.parse("2026-01-02T00:00:00Z");
     Checkpoint checkpoint = open("COPYING", true, false, 0);
@@ -65,7 +77,7 @@ class CheckpointFormatTest {
 
     assertEquals(
         List.of(new Segment(1, "{\"k\":{\"N\":\"7\"}}"), new Segment(2, null)),
-        checkpoint.scan().openSegments());
+        ((ScanProgress) checkpoint.currentPass()).openSegments());
     checkpoint.completeCopy(now);
     checkpoint.advanceTo(now);
     assertEquals("COMPARING", checkpoint.state().shown().name());

@@ -39,12 +39,26 @@ class MigrationGoldenTest {
         MigrationJobs.Target.CODEC);
   }
 
-  /** Decodes a checkpoint, and checks that it would be stored with the same bytes. */
   private static Checkpoint checkpoint(String state) {
-    Bytes stored = Golden.read("migration-checkpoint." + state + ".json");
-    Checkpoint checkpoint = CheckpointFormat.decode(stored);
+    return upgrade(state, false, state);
+  }
+
+  /** Checks that a file of format 1 becomes one of format 2, and decodes that. */
+  private static Checkpoint upgrade(String oldName, boolean fromExport, String newName) {
+    Bytes old = Golden.read("migration-checkpoint." + oldName + ".json");
+    Bytes stored = Golden.read("migration-checkpoint-2." + newName + ".json");
+    assertEquals(
+        stored.utf8(), CheckpointFormat.encode(CheckpointFormat.decode(old, fromExport)).utf8());
+    Checkpoint checkpoint = CheckpointFormat.decode(stored, fromExport);
     assertEquals(stored.utf8(), CheckpointFormat.encode(checkpoint).utf8());
     return checkpoint;
+  }
+
+  @Test
+  void checkpointOfAFirstCopyFromAnExport() {
+    assertEquals(
+        new Copying(new ExportProgress(day(1), new SourceCursor.Checkpoint(1, 2, 70, 0)), true),
+        upgrade("copying", true, "loading-export").state());
   }
 
   @Test
@@ -53,8 +67,7 @@ class MigrationGoldenTest {
     Copying copying = assertInstanceOf(Copying.class, checkpoint.state());
     assertEquals(
         List.of(new Segment(1, "{\"k\":{\"N\":\"7\"}}"), new Segment(2, null)),
-        copying.scan().openSegments());
-    assertEquals(new SourceCursor.Checkpoint(1, 2, 70, 0), copying.export());
+        assertInstanceOf(ScanProgress.class, copying.progress()).openSegments());
     assertNull(checkpoint.listing());
     assertNull(checkpoint.stream());
   }
