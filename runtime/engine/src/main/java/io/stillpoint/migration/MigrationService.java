@@ -1,7 +1,5 @@
 package io.stillpoint.migration;
 
-import static java.util.Objects.requireNonNull;
-
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -26,7 +24,9 @@ import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.migration.MigrationJobs.Target;
+import io.stillpoint.migration.MigrationPlanner.Blocked;
 import io.stillpoint.migration.MigrationPlanner.Planned;
+import io.stillpoint.migration.MigrationPlanner.Ready;
 import io.stillpoint.migration.MigrationState.FinishRequest;
 import io.stillpoint.migration.MigrationState.Stopped;
 import io.stillpoint.migration.admin.Migrations;
@@ -109,23 +109,23 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public List<Plan> start(Request request) {
-    List<Planned> tables = run(new MigrationPlanner(context, request)::plan);
-    List<Plan> plans = tables.stream().map(Planned::plan).toList();
-    if (tables.stream().anyMatch(table -> table.copy() == null)) {
+    List<Planned> planned = run(new MigrationPlanner(context, request)::plan);
+    List<Plan> plans = planned.stream().map(Planned::plan).toList();
+    if (planned.stream().anyMatch(Blocked.class::isInstance)) {
       return plans;
     }
+    List<Ready> tables = planned.stream().map(Ready.class::cast).toList();
     List<SensitiveRecord> sources =
-        tables.stream().map(table -> SourceRecord.of(requireNonNull(table.copy()))).toList();
+        tables.stream().map(table -> SourceRecord.of(table.copy())).toList();
     run(
         () -> {
           context.signer().sign(sources);
           return sources;
         });
     List<String> created = new ArrayList<>();
-    for (Planned table : tables) {
-      TableDefinition copy = requireNonNull(table.copy());
+    for (Ready table : tables) {
       try {
-        lifecycle.create(copy, table.plan().instance(), TableData.defaultDeadline());
+        lifecycle.create(table.copy(), table.plan().instance(), TableData.defaultDeadline());
         created.add(table.plan().table());
       } catch (StorageException | ServiceException e) {
         created.forEach(name -> abort(request.account(), name));
