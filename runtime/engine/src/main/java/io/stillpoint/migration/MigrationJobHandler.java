@@ -62,7 +62,9 @@ final class MigrationJobHandler implements JobHandler {
     }
     Step next = advance(worker);
     saved = CheckpointFormat.encode(worker.checkpoint);
-    if (worker.checkpoint.replace(copy, stored) && worker.writable != null) {
+    // If a command has changed the entry meanwhile, the next step starts again from that.
+    boolean isStored = worker.checkpoint.replace(copy, stored);
+    if (isStored && worker.writable != null) {
       context.alter(copy.copy(), worker.writable);
       LOG.info("The migration of '{}' is finished, and the table is writable", target.name());
       close();
@@ -89,6 +91,7 @@ final class MigrationJobHandler implements JobHandler {
       return new Step.Blocked(Bytes.EMPTY, BACKOFF.initial());
     }
     requireSigned(table.definition());
+    // The same definition at a new revision fences all earlier handlers.
     copy = context.alter(table, table.definition());
     // The worker uses the definition that the database has returned.
     requireSigned(copy.copy().definition());

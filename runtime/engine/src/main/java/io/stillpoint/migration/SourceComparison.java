@@ -18,6 +18,7 @@ import io.stillpoint.support.concurrent.BatchSizer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,7 +49,11 @@ final class SourceComparison {
   private final ComparisonProgress progress;
   private final InstantSource clock;
   private final AtomicLongArray sums = new AtomicLongArray(BUCKETS);
+
+  /** Whether a restart has interrupted the search for extra items, so that every key is suspect. */
   private final boolean lostSums;
+
+  /** How far the keys of the copy have been subtracted from the sums. */
   private Cursor summed = Cursor.START;
 
   SourceComparison(
@@ -63,23 +68,41 @@ final class SourceComparison {
 
   /** Continues the comparison, and returns whether it is complete. */
   boolean step(Deadline until) {
-    boolean scanned = reader.scan(progress.scan(), new ScanSink(), until);
-    while (scanned && !until.hasPassed()) {
-      if (!lostSums && summed.scan() == 0) {
-        Page page = copy.sizedPage(Spaces.ITEMS, summed.from(), TableData.MAX_PAGE_ENTRIES);
-        page.entries().forEach(item -> add(item.key(), -1));
-        summed = summed.after(page);
-      } else if (!lostSums
-          && progress.extrasFrom() == null
-          && IntStream.range(0, BUCKETS).allMatch(i -> sums.get(i) == 0)) {
+    if (!reader.scan(progress.scan(), new ScanSink(), until)) {
+      return false;
+    }
+    while (!until.hasPassed()) {
+      if (!lostSums && !hasSubtractedCopy()) {
+        subtractPageOfCopy();
+      } else if (!lostSums && progress.extrasFrom() == null && isBalanced()) {
         return true;
-      } else if (reader.throttle().allowance(reader.readLimit()) == 0) {
-        return false;
-      } else if (!examine()) {
-        return true;
+      } else {
+        int allowance = reader.throttle().allowance(reader.readLimit());
+        if (allowance == 0) {
+          return false;
+        }
+        examineSuspects(allowance);
+        if (progress.extrasFrom() == null) {
+          return true;
+        }
       }
     }
     return false;
+  }
+
+  private boolean hasSubtractedCopy() {
+    return summed.scan() > 0;
+  }
+
+  private void subtractPageOfCopy() {
+    Page page = copy.sizedPage(Spaces.ITEMS, summed.from(), TableData.MAX_PAGE_ENTRIES);
+    page.entries().forEach(item -> add(item.key(), -1));
+    summed = summed.after(page);
+  }
+
+  /** Returns whether the source and the copy had the same keys. */
+  private boolean isBalanced() {
+    return IntStream.range(0, BUCKETS).allMatch(i -> sums.get(i) == 0);
   }
 
   /** Adds the keys of the source's pages to the sums, and repairs their items. */
@@ -100,10 +123,10 @@ final class SourceComparison {
     }
   }
 
-  /** Reads the next keys of the suspect buckets from the source. Returns whether more follow. */
-  private boolean examine() {
+  /** Reads up to {@code limit} keys of the suspect buckets from the source, and repairs them. */
+  private void examineSuspects(int limit) {
+    // The page is larger than the limit, because most of its keys are not suspect.
     Page page = copy.sizedPage(Spaces.ITEMS, progress.extrasFrom(), 5 * reader.readLimit());
-    int limit = Math.max(1, reader.throttle().allowance(reader.readLimit()));
     List<EntryKey> suspects =
         page.entries().stream()
             .map(Entry::key)
@@ -116,7 +139,6 @@ final class SourceComparison {
         suspects.size() == limit
             ? suspects.get(limit - 1).next()
             : Cursor.START.after(page).from());
-    return progress.extrasFrom() != null;
   }
 
   private void add(EntryKey key, int sign) {
@@ -132,48 +154,62 @@ final class SourceComparison {
     return (int) hash & (BUCKETS - 1);
   }
 
-  /** Writes the items that differ, or whose derived entries an interrupted load has left out. */
+  /**
+   * Writes the items that differ, or whose derived entries an interrupted load has left out.
+   *
+   * @param items as the source has them; null if it does not
+   */
   private void repair(Map<EntryKey, @Nullable Entry> items) {
     TableDefinition table = copy.copy().definition();
     List<EntryKey> keys = List.copyOf(items.keySet());
     Map<EntryKey, @Nullable Entry> differing = new TreeMap<>();
-    Map<Integer, Map<EntryKey, EntryKey>> ownersBySpace = new HashMap<>();
+    List<Entry> equal = new ArrayList<>();
     Set<EntryKey> expired = new HashSet<>();
     copy.lookUp(
         Spaces.ITEMS,
         keys,
         (own, i) -> {
           Entry item = items.get(keys.get(i));
-          if (own == null || item == null || !own.value().equals(item.value())) {
-            differing.put(keys.get(i), item);
-            if (own != null && item == null && isExpired(table, own)) {
-              expired.add(own.key());
-            }
+          if (own != null && item != null && own.value().equals(item.value())) {
+            equal.add(item);
           } else {
-            WriteContributors.derive(
-                table,
-                own,
-                (entry, space) ->
-                    ownersBySpace
-                        .computeIfAbsent(space, any -> new HashMap<>())
-                        .put(entry.key(), own.key()));
+            differing.put(keys.get(i), item);
+          }
+          if (own != null && item == null && isExpired(table, own)) {
+            expired.add(own.key());
           }
         });
-    ownersBySpace.forEach(
-        (space, owners) -> {
-          List<EntryKey> derived = List.copyOf(owners.keySet());
-          copy.lookUp(
-              space,
-              derived,
-              (entry, i) -> {
-                if (entry == null) {
-                  differing.put(owners.get(derived.get(i)), items.get(owners.get(derived.get(i))));
-                }
-              });
-        });
+    lackingDerivedEntries(table, equal).forEach(key -> differing.put(key, items.get(key)));
     updates.apply(differing);
     // TTL goes on at a fenced source, so its deletions must not keep a migration from finishing.
     progress.addDifferences(differing.size() - expired.size());
+  }
+
+  /** Returns the keys of those items for which the copy lacks an index or expiry entry. */
+  private Set<EntryKey> lackingDerivedEntries(TableDefinition table, List<Entry> items) {
+    record Derived(EntryKey key, EntryKey owner) {}
+    Map<Integer, List<Derived>> bySpace = new HashMap<>();
+    for (Entry item : items) {
+      WriteContributors.derive(
+          table,
+          item,
+          (entry, space) ->
+              bySpace
+                  .computeIfAbsent(space, any -> new ArrayList<>())
+                  .add(new Derived(entry.key(), item.key())));
+    }
+    Set<EntryKey> owners = new HashSet<>();
+    bySpace.forEach(
+        (space, expected) ->
+            copy.lookUp(
+                space,
+                expected.stream().map(Derived::key).toList(),
+                (found, i) -> {
+                  if (found == null) {
+                    owners.add(expected.get(i).owner());
+                  }
+                }));
+    return owners;
   }
 
   private boolean isExpired(TableDefinition table, Entry item) {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class SourceSettings {
   private static final String READ_TTL = "DescribeTimeToLive";
   private static final String READ_TAGS = "ListTagsOfResource";
+
+  /** What DynamoDB keeps unless a period is set. */
+  private static final int DEFAULT_RECOVERY_DAYS = 35;
 
   final JsonFields description;
   final List<String> notes = new ArrayList<>();
@@ -56,28 +58,31 @@ final class SourceSettings {
     Map<String, Json> members = new LinkedHashMap<>(description.object().members());
     members.entrySet().removeIf(this::leavesOut);
     members.put("Tags", readTags());
-    RestoreTarget target =
-        RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));
-    Supplier<TableDefinition> define =
-        () -> {
-          CreateTable request =
-              target.toCreateTable(TableSchema.ofDefinition(new Json.Obj(members)));
-          return tables.withStreamAndTags(tables.define(account, request, now), request);
-        };
     TableDefinition table;
     try {
-      table = define.get();
+      table = define(tables, members, account, name, now);
     } catch (ServiceException e) {
+      // This server may refuse the source's encryption. Any other refusal recurs without it.
       members.remove("SSEDescription");
-      table = define.get();
+      table = define(tables, members, account, name, now);
       notes.add("Encryption is not carried over. " + e.getMessage());
     }
+    int expirySpace = table.nextSpace();
     definition =
         table
-            .withIndexes(table.indexes(), table.nextSpace() + 1)
-            .with(TimeToLive.SETTING, readTimeToLive(table.nextSpace()))
+            .withIndexes(table.indexes(), expirySpace + 1)
+            .with(TimeToLive.SETTING, readTimeToLive(expirySpace))
             .with(ChangeLogSettings.SETTING, readRecovery(ChangeLogSettings.of(table), now));
     noteAttachments();
+  }
+
+  /** Turns the members of a description into a definition, by the rules of CreateTable. */
+  private static TableDefinition define(
+      TableOperations tables, Map<String, Json> members, String account, String name, Instant now) {
+    RestoreTarget target =
+        RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));
+    CreateTable request = target.toCreateTable(TableSchema.ofDefinition(new Json.Obj(members)));
+    return tables.withStreamAndTags(tables.define(account, request, now), request);
   }
 
   /** Notes a member of the description that no table can have. Indexes are never left out. */
@@ -97,7 +102,7 @@ final class SourceSettings {
 
   private @Nullable TimeToLive readTimeToLive(int space) {
     JsonFields ttl = child(readTable(READ_TTL), "TimeToLiveDescription");
-    return text(ttl, "TimeToLiveStatus").startsWith("ENABL")
+    return Set.of("ENABLING", "ENABLED").contains(text(ttl, "TimeToLiveStatus"))
         ? new TimeToLive(ttl.text("AttributeName"), space, false)
         : null;
   }
@@ -125,7 +130,7 @@ final class SourceSettings {
         child(child(backups, "ContinuousBackupsDescription"), "PointInTimeRecoveryDescription");
     int days = (int) number(recovery, "RecoveryPeriodInDays");
     return text(recovery, "PointInTimeRecoveryStatus").equals("ENABLED")
-        ? log.withRecovery(days == 0 ? 35 : days, now)
+        ? log.withRecovery(days == 0 ? DEFAULT_RECOVERY_DAYS : days, now)
         : log;
   }
 

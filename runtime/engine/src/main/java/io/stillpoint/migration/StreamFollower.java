@@ -60,48 +60,23 @@ final class StreamFollower {
   StreamPosition list() {
     Instant now = context.now();
     JsonFields table = source.describe();
-    String id = text(table, "TableId") + "/" + number(table, "CreationDateTime");
-    Listing earlier = checkpoint.listing();
-    if (earlier != null && !earlier.tableId().equals(id)) {
-      throw SourceException.fatal(
-          "The source table was deleted and created again. Use migration:abort, and start anew.");
-    }
-    String arn = source.requireStream(table);
-    StreamPosition followed = checkpoint.stream();
-    if (followed != null && !followed.arn().equals(arn)) {
-      throw SourceException.fatal("The source's stream was replaced by " + arn + ".");
-    }
+    String tableId = requireSameTable(table);
+    String arn = requireSameStream(table);
     Map<String, JsonFields> listed = new LinkedHashMap<>();
     Instant created = listShards(source, arn, listed);
-    Instant exported =
-        earlier == null && !source.migration().export().isEmpty()
-            ? new ExportFolder(source.migration().export()).requireCovered(table, created, now)
-            : null;
+    Listing earlier = checkpoint.listing();
     List<Shard> shards = new ArrayList<>(shards());
-    Set<String> known = shards.stream().map(shard -> shard.id).collect(Collectors.toSet());
-    Set<String> parents =
-        listed.values().stream()
-            .map(shard -> text(shard, "ParentShardId"))
-            .collect(Collectors.toSet());
-    listed.forEach(
-        (shardId, shard) -> {
-          String parent = text(shard, "ParentShardId");
-          if (exported != null) {
-            shards.add(new Shard(shardId, parent, Status.OPEN, created, exported));
-          } else if (earlier == null || followed == null) {
-            // Not by EndingSequenceNumber, which some servers report for an open shard too.
-            boolean open = !parents.contains(shardId);
-            shards.add(
-                new Shard(shardId, parent, open ? Status.UNANCHORED : Status.CLOSED, created, now));
-          } else if (!known.contains(shardId)) {
-            if (!parent.isEmpty() && !known.contains(parent) && !listed.containsKey(parent)) {
-              throw SourceException.fatal(parent + " was trimmed before it was read.");
-            }
-            shards.add(new Shard(shardId, parent, Status.OPEN, earlier.time(), earlier.time()));
-          }
-        });
+    if (earlier == null && !source.migration().export().isEmpty()) {
+      ExportFolder export = new ExportFolder(source.migration().export());
+      shards.addAll(shardsSinceExport(listed, created, export.requireCovered(table, created, now)));
+    } else if (earlier == null || checkpoint.stream() == null) {
+      shards.addAll(shardsFromNow(listed, created, now));
+    } else {
+      shards.addAll(newShards(listed, earlier.time()));
+    }
     StreamPosition position = new StreamPosition(arn, shards);
-    checkpoint.recordListing(new Listing(id, number(table, "ItemCount"), now), position);
+    checkpoint.recordListing(new Listing(tableId, number(table, "ItemCount"), now), position);
+    // Forget the closed shards that the source has trimmed, unless a child is still to come.
     List<Shard> childless = awaitingChildren().toList();
     shards.removeIf(
         shard ->
@@ -109,6 +84,74 @@ final class StreamFollower {
                 && !listed.containsKey(shard.id)
                 && !childless.contains(shard));
     return position;
+  }
+
+  /** Returns the identity of the described table, which must be the one that was listed before. */
+  private String requireSameTable(JsonFields table) {
+    String id = text(table, "TableId") + "/" + number(table, "CreationDateTime");
+    Listing earlier = checkpoint.listing();
+    if (earlier != null && !earlier.tableId().equals(id)) {
+      throw SourceException.fatal(
+          "The source table was deleted and created again. Use migration:abort, and start anew.");
+    }
+    return id;
+  }
+
+  /** Returns the ARN of the described table's stream, which must be the one that is followed. */
+  private String requireSameStream(JsonFields table) {
+    String arn = source.requireStream(table);
+    StreamPosition followed = checkpoint.stream();
+    if (followed != null && !followed.arn().equals(arn)) {
+      throw SourceException.fatal("The source's stream was replaced by " + arn + ".");
+    }
+    return arn;
+  }
+
+  /** Adopts a stream after an export: each shard is read from its start. */
+  private static List<Shard> shardsSinceExport(
+      Map<String, JsonFields> listed, Instant streamCreated, Instant exported) {
+    List<Shard> shards = new ArrayList<>();
+    listed.forEach(
+        (id, shard) ->
+            shards.add(new Shard(id, parentOf(shard), Status.OPEN, streamCreated, exported)));
+    return shards;
+  }
+
+  /** Adopts a stream before a scan: only the open shards are read, and from their ends. */
+  private static List<Shard> shardsFromNow(
+      Map<String, JsonFields> listed, Instant streamCreated, Instant now) {
+    Set<String> parents =
+        listed.values().stream().map(StreamFollower::parentOf).collect(Collectors.toSet());
+    List<Shard> shards = new ArrayList<>();
+    listed.forEach(
+        (id, shard) -> {
+          // Not by EndingSequenceNumber, which some servers report for an open shard too.
+          Status status = parents.contains(id) ? Status.CLOSED : Status.UNANCHORED;
+          shards.add(new Shard(id, parentOf(shard), status, streamCreated, now));
+        });
+    return shards;
+  }
+
+  /** Returns the shards that have appeared since the last listing. They are read from the start. */
+  private List<Shard> newShards(Map<String, JsonFields> listed, Instant lastListed) {
+    Set<String> known = shards().stream().map(shard -> shard.id).collect(Collectors.toSet());
+    List<Shard> added = new ArrayList<>();
+    listed.forEach(
+        (id, shard) -> {
+          if (known.contains(id)) {
+            return;
+          }
+          String parent = parentOf(shard);
+          if (!parent.isEmpty() && !known.contains(parent) && !listed.containsKey(parent)) {
+            throw SourceException.fatal(parent + " was trimmed before it was read.");
+          }
+          added.add(new Shard(id, parent, Status.OPEN, lastListed, lastListed));
+        });
+    return added;
+  }
+
+  private static String parentOf(JsonFields shard) {
+    return text(shard, "ParentShardId");
   }
 
   /** Collects the shards by ID, and returns when the stream was created. */
@@ -130,8 +173,10 @@ final class StreamFollower {
       SourceTable.list(page, "Shards").forEach(shard -> into.put(shard.text("ShardId"), shard));
       last = text(page, "LastEvaluatedShardId");
       if (last.isEmpty()) {
-        return Instant.ofEpochMilli(
-            (long) (1e3 * Double.parseDouble("0" + text(page, "CreationRequestDateTime"))));
+        String epochSeconds = text(page, "CreationRequestDateTime");
+        return epochSeconds.isEmpty()
+            ? Instant.EPOCH
+            : Instant.ofEpochMilli((long) (1e3 * Double.parseDouble(epochSeconds)));
       }
     }
   }
