@@ -1,5 +1,6 @@
 package io.stillpoint.system;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -57,6 +58,27 @@ class ArchitectureTest {
 
   /** The engine and the features that run inside it. */
   private static final String[] ENGINE_AND_FEATURES = packages(PROJECT, "engine backup migration");
+
+  /**
+   * What backups and migration may use of the engine: packages with their subpackages, and classes
+   * with their nested ones. Extend {@code FeatureHost} rather than this list.
+   */
+  private static final List<String> OPEN_TO_FEATURES =
+      List.of(
+          // Plugging in: API operations, the operator's services, stored records and time.
+          "feature admin request codec time dynamodb.Operation dynamodb.Call",
+          "backend.OptionalBundle dynamodb.auth.KeyRecovery",
+          // Tables.
+          "catalog.LocatedTable catalog.TableRegistration catalog.TableInfo catalog.TableHandle",
+          "catalog.TableErrors dynamodb.table.TableOperations backend.settings.Placement",
+          // Bulk data, and the rules for items and derived entries.
+          "job.transfer snapshot item.write.WriteContributors catalog.index.ExpiryIndex",
+          "item.write.ItemAction item.write.PutAction item.write.Precondition",
+          // Jobs and their records.
+          "job backend.JobBudget backend.Throttle",
+          "catalog.Metadata catalog.RecordSigner catalog.SensitiveRecord",
+          // The change log.
+          "changelog catalog.KnownTimelines");
 
   private static JavaClasses main;
 
@@ -135,6 +157,18 @@ class ArchitectureTest {
         .dependOnClassesThat(
             resideInAPackage(PROJECT + ".")
                 .and(resideOutsideOfPackages(packages(PROJECT, module + " " + allowed))))
+        .check(main);
+  }
+
+  @Test
+  void featuresUseOnlyTheOpenPartOfTheEngine() {
+    String open =
+        ENGINE + "(" + String.join(" ", OPEN_TO_FEATURES).replace(' ', '|') + ")([.$].*)?";
+    noClasses()
+        .that()
+        .resideInAnyPackage(packages(PROJECT, "backup migration"))
+        .should()
+        .dependOnClassesThat(resideInAPackage(ENGINE + ".").and(not(nameMatching(open))))
         .check(main);
   }
 

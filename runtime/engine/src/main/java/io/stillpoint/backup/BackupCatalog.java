@@ -10,7 +10,7 @@ import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.feature.FeatureHost;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,9 +52,9 @@ public final class BackupCatalog {
   private final JobRecords jobs;
   private final BackupStores stores;
 
-  BackupCatalog(NameRegistry registry, BackupStores stores) {
-    metadata = new Metadata(registry);
-    jobs = new JobRecords(registry);
+  BackupCatalog(FeatureHost host, BackupStores stores) {
+    metadata = host.metadata();
+    jobs = new JobRecords(host);
     this.stores = stores;
   }
 

@@ -1,21 +1,13 @@
 package io.stillpoint.backup;
 
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.InstanceProperties;
-import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.RecordSigner;
-import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
@@ -29,10 +21,7 @@ import java.util.Optional;
  * @param onStep called after each step, so that tests can simulate a crash
  */
 public record BackupContext(
-    BackendDirectory backends,
-    NameRegistry registry,
-    TableDirectory tables,
-    ControlPlane control,
+    FeatureHost host,
     SnapshotSource snapshots,
     BackupStores stores,
     RecordSigner signer,
@@ -41,15 +30,15 @@ public record BackupContext(
   public static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
   Instant now() {
-    return backends.clock().instant();
+    return host.clock().instant();
   }
 
   JobRecords jobs() {
-    return new JobRecords(registry);
+    return new JobRecords(host);
   }
 
   BackupCatalog catalog() {
-    return new BackupCatalog(registry, stores);
+    return new BackupCatalog(host, stores);
   }
 
   /** Returns the bucket or backup store that a job names. */
@@ -64,32 +53,16 @@ public record BackupContext(
   BackupStore writableStore(BackupJob job) {
     BackupStore store = store(job);
     if (job.get(BackupJob.Parameter.BUCKET) == null) {
-      new StoreOwner(registry).require(store);
+      new StoreOwner(host).require(store);
     }
     return store;
   }
 
   /** Finds a table, unless it is being deleted or another table has taken its name. */
   Optional<LocatedTable> locate(TableDefinition table) {
-    Deadline deadline = TableData.defaultDeadline();
-    return registry
-        .find(table.account(), table.name(), deadline)
+    return host.registration(table.account(), table.name(), TableData.defaultDeadline())
         .filter(row -> row.table().equals(table.id()))
-        .flatMap(row -> tables.locator().locate(row, deadline))
+        .flatMap(host::locate)
         .filter(LocatedTable::isLive);
-  }
-
-  InstanceProperties properties(String instance) {
-    try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      return lease.properties();
-    }
-  }
-
-  static TableInfo toInfo(LocatedTable table) {
-    return new TableInfo(
-        table.definition(),
-        table.definition().status(),
-        table.stored().revision(),
-        table.instance());
   }
 }

@@ -34,7 +34,7 @@ final class BackupFolder {
   BackupFolder(BackupContext context, BackupJob job) {
     this.context = context;
     this.job = job;
-    metadata = new Metadata(context.registry());
+    metadata = context.host().metadata();
     folder = job.requireFolder();
   }
 

@@ -57,7 +57,7 @@ abstract class BackupJobHandler implements JobHandler {
     this.context = context;
     this.helpers = helpers;
     this.job = job;
-    throttle = new Throttle(context.backends().clock());
+    throttle = new Throttle(context.host().clock());
   }
 
   /** Does about {@link #STEP_DURATION} of work. */

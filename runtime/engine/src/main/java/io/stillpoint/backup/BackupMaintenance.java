@@ -44,7 +44,7 @@ public final class BackupMaintenance {
     this.context = context;
     catalog = context.catalog();
     this.scheduler = scheduler;
-    executor = new Scheduler(context.backends().clock(), "backup-maintenance", 1);
+    executor = new Scheduler(context.host().clock(), "backup-maintenance", 1);
     executor.repeat(this::run, INITIAL_DELAY, INTERVAL);
   }
 
@@ -67,13 +67,13 @@ public final class BackupMaintenance {
     try {
       syncOnce();
       context.stores().store().folders(BackupInfo.ROOT);
-      new StoreOwner(context.registry()).require(context.stores().store());
+      new StoreOwner(context.host()).require(context.stores().store());
       Instant now = context.now();
       report(scheduler.run(now));
       if (now.isAfter(nextPurge)) {
         context.jobs().purge(now);
         scheduler.expire(now);
-        new Verifications(context.registry()).purge();
+        new Verifications(context.host()).purge();
         nextPurge = now.plus(Duration.ofHours(1));
       }
     } catch (BackupException e) {

@@ -10,9 +10,7 @@ import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -43,7 +41,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
               .filter(backup -> backup.info().schedule().equals(schedule.name()))
               .collect(Collectors.groupingBy(backup -> backup.info().table().id()));
       Set<TableId> verified = schedule.job().equals("backup") ? null : verified(schedule, now);
-      for (TableRegistration table : context.registry().listAll(TableData.defaultDeadline())) {
+      for (TableRegistration table : context.host().registrations()) {
         try {
           if (verified == null && schedule.covers(table.name())) {
             apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now);
@@ -105,7 +103,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .jobs()
         .active(job -> job.kind() == BackupJob.Kind.VERIFY)
         .forEach(job -> tables.add(job.table().id()));
-    new Verifications(context.registry())
+    new Verifications(context.host())
         .list().stream()
             .filter(last -> last.archive() == schedule.job().equals("verify-archive"))
             .filter(last -> !last.time().isBefore(schedule.periodStart(now)))
@@ -126,12 +124,11 @@ record BackupScheduler(BackupContext context, BackupService service) {
     int suffix =
         (table.table()
                 + schedule.name()
-                + new Metadata(context.registry()).call(CoordinationStore::epoch).incarnation())
+                + context.host().metadata().call(CoordinationStore::epoch).incarnation())
             .hashCode();
     context
-        .tables()
-        .locator()
-        .locate(table, TableData.defaultDeadline())
+        .host()
+        .locate(table)
         .filter(LocatedTable::serves)
         .filter(located -> !archive || ChangeLogSettings.of(located.definition()).hasRecovery())
         .ifPresent(

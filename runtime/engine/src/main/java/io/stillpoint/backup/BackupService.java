@@ -17,23 +17,17 @@ import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.RecordSigner;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
-import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -77,7 +71,7 @@ public final class BackupService implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final BackupContext context;
-  private final SettingsSource settings;
+
   private final JobMonitor monitor;
   private final ItemSources sources;
   private final ContinuousBackups continuous;
@@ -97,63 +91,46 @@ public final class BackupService implements AutoCloseable {
 
   @Activate
   public BackupService(
-      @Reference BackendDirectory backends,
-      @Reference NameRegistry registry,
-      @Reference TableDirectory tables,
-      @Reference ControlPlane control,
+      @Reference FeatureHost host,
       @Reference SnapshotSource snapshots,
       @Reference BackupStores stores,
       @Reference RecordSigner signer,
-      @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
     this(
         new BackupContext(
-            backends,
-            registry,
-            tables,
-            control,
+            host,
             snapshots,
             stores,
             signer,
             BackupContext.DEFAULT_CHECKPOINT_INTERVAL,
             StepListener.none()),
-        settings,
         monitor,
         LEASE);
   }
 
-  private BackupService(
-      BackupContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
+  private BackupService(BackupContext context, JobMonitor monitor, Duration lease) {
     this.context = context;
     this.monitor = monitor;
-    this.settings = settings;
-    storeCalls = new StoreCalls(context.backends().clock());
-    continuous =
-        new ContinuousBackups(
-            context.backends(),
-            context.registry(),
-            context.control().changeLogs(),
-            context.stores(),
-            monitor,
-            context.control().sizes());
+
+    storeCalls = new StoreCalls(context.host().clock());
+    continuous = new ContinuousBackups(context.host(), context.stores(), monitor);
     sources = new ItemSources(context, continuous);
     context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
     runner =
         new JobRunner(
             monitor,
             new BackupJobKind(context.jobs(), this::resume),
-            new Scheduler(context.backends().clock(), "backup", THREADS),
+            new Scheduler(context.host().clock(), "backup", THREADS),
             lease);
     listener = instance -> runner.wake();
-    context.backends().services().addListener(listener);
+    context.host().addInstanceListener(listener);
     maintenance = new BackupMaintenance(context, new BackupScheduler(context, this));
     runner.wake();
   }
 
   /** Creates the service without OSGi, with the given job lease. */
-  public static BackupService of(
-      BackupContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
-    return new BackupService(context, settings, monitor, lease);
+  public static BackupService of(BackupContext context, JobMonitor monitor, Duration lease) {
+    return new BackupService(context, monitor, lease);
   }
 
   private JobHandler resume(Job queued) {
@@ -216,30 +193,29 @@ public final class BackupService implements AutoCloseable {
 
   /** Returns the ID under which this metadata store saves its state, if it has one yet. */
   public Optional<String> findDeployment() {
-    return new StoreOwner(context.registry()).deployment();
+    return new StoreOwner(context.host()).deployment();
   }
 
   /** Like {@link #findDeployment}, but assigns a random ID if necessary. */
   public String deployment() {
-    return new StoreOwner(context.registry()).assignDeployment();
+    return new StoreOwner(context.host()).assignDeployment();
   }
 
   /** Returns the ID of the table that has a name, even if its instance is unavailable. */
   public Optional<TableId> findRegistered(String account, String table, Deadline deadline) {
-    return context.registry().find(account, table, deadline).map(TableRegistration::table);
+    return context.host().registration(account, table, deadline).map(TableRegistration::table);
   }
 
   /** Returns whether this deployment has completed the disaster recovery of a lost table. */
   public boolean wasRecovered(TableId lost) {
-    return new Metadata(context.registry())
-        .get(RecoveredTable.COLLECTION, lost.toString())
-        .isPresent();
+    return context.host().metadata().get(RecoveredTable.COLLECTION, lost.toString()).isPresent();
   }
 
   /** Returns the definition of a table that can be backed up or exported. */
   public TableDefinition findSource(String account, TableRef ref, Deadline deadline) {
     TableInfo table =
-        new TableFinder(context.registry(), context.tables(), context.control().lifecycle())
+        context
+            .host()
             .find(account, ref, deadline)
             .orElseThrow(
                 () ->
@@ -297,8 +273,8 @@ public final class BackupService implements AutoCloseable {
     BackupJob job = prepare(request);
     TableDefinition table = job.table();
     if (context
-        .registry()
-        .find(table.account(), table.name(), TableData.defaultDeadline())
+        .host()
+        .registration(table.account(), table.name(), TableData.defaultDeadline())
         .isPresent()) {
       throw TableErrors.exists(table.name());
     }
@@ -310,7 +286,7 @@ public final class BackupService implements AutoCloseable {
     // Queue first: a job without a table fails, but a table without a job would stay CREATING.
     jobs().submit(job);
     try {
-      context.control().lifecycle().create(table, instance, TableData.defaultDeadline());
+      context.host().create(table, instance);
     } catch (ServiceException | TransientException e) {
       if (!(e instanceof ServiceException service
           && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
@@ -375,14 +351,14 @@ public final class BackupService implements AutoCloseable {
   public Optional<TableDefinition> skipSystemBackup(
       String account, TableRef ref, Deadline deadline) {
     return context
-        .control()
+        .host()
         .changeLogs()
         .findSealed(account, ref, deadline)
         .map(
             table -> {
               ChangeLogSettings log = ChangeLogSettings.of(table.definition()).withoutRecovery();
               TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, log);
-              return context.tables().locator().alter(table, next, deadline).definition();
+              return context.host().alter(table, next, deadline).definition();
             });
   }
 
@@ -397,7 +373,7 @@ public final class BackupService implements AutoCloseable {
   /** Rejects a store that the other running servers cannot reach. */
   public void requireSharedStore() {
     if (stores().settings().store().isPrivate()
-        && new Metadata(context.registry()).call(CoordinationStore::hasOtherServers)) {
+        && context.host().metadata().call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(
           "Several servers share the metadata store, but each has its own backup store. Set store= in "
               + BackupSettings.FILE
@@ -418,14 +394,14 @@ public final class BackupService implements AutoCloseable {
   BackupJob withLocation(BackupJob request) {
     return request
         .with(Parameter.STORE, stores().settings().store().text())
-        .with(Parameter.REGION, settings.current().region());
+        .with(Parameter.REGION, context.host().region());
   }
 
   /** Releases the running jobs, which resume on another server or after a restart. */
   @Deactivate
   @Override
   public void close() {
-    context.backends().services().removeListener(listener);
+    context.host().removeInstanceListener(listener);
     closed = true;
     maintenance.close();
     continuous.close();

@@ -8,8 +8,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /**
  * Keeps {@link BackupJob} records in the metadata store. Methods block and fail as those of {@link
- * NameRegistry} do. Thread-safe.
+ * FeatureHost} do. Thread-safe.
  */
 public final class JobRecords {
   public static final String QUEUE = "backup";
@@ -33,9 +33,9 @@ public final class JobRecords {
   private final Metadata metadata;
   private final EngineClock clock;
 
-  public JobRecords(NameRegistry registry) {
-    metadata = new Metadata(registry);
-    clock = registry.clock();
+  public JobRecords(FeatureHost host) {
+    metadata = host.metadata();
+    clock = host.clock();
   }
 
   /**

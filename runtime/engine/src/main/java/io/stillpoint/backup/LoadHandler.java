@@ -12,8 +12,6 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.job.transfer.Pipeline;
 import io.stillpoint.engine.job.transfer.Sink;
@@ -43,7 +41,7 @@ final class LoadHandler extends BackupJobHandler {
 
   private final ItemSources sources;
   private final JobBudget.Claim claim;
-  private final Countdown creationDeadline = context.backends().clock().after(CREATION_TIMEOUT);
+  private final Countdown creationDeadline = context.host().clock().after(CREATION_TIMEOUT);
   private @Nullable TableData target;
   private @Nullable ItemSource source;
   private int verifiedParts;
@@ -62,7 +60,7 @@ final class LoadHandler extends BackupJobHandler {
     this.sources = sources;
     claim =
         context
-            .backends()
+            .host()
             .budget()
             .claim(Category.RESTORE, () -> job.kind().label() + " of " + job.table().name());
   }
@@ -81,8 +79,7 @@ final class LoadHandler extends BackupJobHandler {
   }
 
   private boolean hasActiveIntent() {
-    return new TableIntents(context.registry())
-        .isActive(job().table().id(), TableData.defaultDeadline());
+    return context.host().hasActiveIntent(job().table().id());
   }
 
   private Step prepare() {
@@ -126,7 +123,7 @@ final class LoadHandler extends BackupJobHandler {
     }
     // The save confirmed ownership after the table was read. A new revision now fences off earlier
     // attempts.
-    target = new TableData(context.backends(), alter(table, table.definition()));
+    target = context.host().data(alter(table, table.definition()));
     return CONTINUE;
   }
 
@@ -175,7 +172,7 @@ final class LoadHandler extends BackupJobHandler {
     ItemRange items = new ItemRange(cursor, target.copy().definition().key());
     Deadline until = Deadline.after(context.checkpointInterval());
     try {
-      new Pipeline(context.backends().budget().helpers(), sink, until)
+      new Pipeline(context.host().budget().helpers(), sink, until)
           .run(List.of(items), position -> written = position);
     } catch (RuntimeException e) {
       if (!written.equals(status().checkpoint())) {
@@ -200,12 +197,12 @@ final class LoadHandler extends BackupJobHandler {
     }
     List<IndexDefinition> indexes =
         table.indexes().stream().map(index -> index.with(IndexStatus.ACTIVE, false)).toList();
-    context.control().sizes().invalidate(table.id());
+    context.host().invalidateSizes(table.id());
     LocatedTable active =
         alter(
             target.copy(),
             table.withIndexes(indexes, table.nextSpace()).withStatus(TableStatus.ACTIVE, null));
-    context.tables().update(active.stored(), active.instance());
+    context.host().announce(active);
     context.onStep().accept(BackupStep.ACTIVATED);
     return completeActivated();
   }
@@ -216,14 +213,16 @@ final class LoadHandler extends BackupJobHandler {
         .setting(RestoreSummary.ORIGIN)
         .ifPresent(
             lost ->
-                new Metadata(context.registry())
+                context
+                    .host()
+                    .metadata()
                     .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
     return complete();
   }
 
   /** An attempt that finds the table complete flushes again, because the result is not stored. */
   private void flush(LocatedTable table) {
-    warning = new TableData(context.backends(), table).flush().note().orElse("");
+    warning = context.host().data(table).flush().note().orElse("");
   }
 
   @Override
@@ -251,7 +250,7 @@ final class LoadHandler extends BackupJobHandler {
   }
 
   private LocatedTable alter(LocatedTable table, TableDefinition definition) {
-    return context.tables().locator().alter(table, definition, TableData.defaultDeadline());
+    return context.host().alter(table, definition, TableData.defaultDeadline());
   }
 
   @Override
@@ -264,9 +263,7 @@ final class LoadHandler extends BackupJobHandler {
       flush(table.get());
       return false;
     }
-    table.ifPresent(
-        partial ->
-            context.control().lifecycle().delete(BackupContext.toInfo(partial), context.now()));
+    table.ifPresent(partial -> context.host().delete(partial));
     return true;
   }
 

@@ -10,7 +10,6 @@ import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
@@ -47,7 +46,9 @@ record SystemBackup(BackupContext context, BackupService service) {
     TableDefinition table = window.table().withStatus(TableStatus.ACTIVE, null);
     Instant time = window.latest();
     SpaceSize size =
-        new TableData(context.backends(), sealed)
+        context
+            .host()
+            .data(sealed)
             .measure(Spaces.ITEMS, Deadline.after(MEASURE_TIMEOUT))
             .orElse(new SpaceSize(0, 0));
     BackupJob job =

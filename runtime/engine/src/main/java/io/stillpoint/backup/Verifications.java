@@ -5,9 +5,8 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.verify.Verification;
 import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.feature.FeatureHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,18 +14,18 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps the last verification of each table, and that of its archive, in the metadata store.
- * Methods block and fail as those of {@link NameRegistry} do. Thread-safe.
+ * Methods block and fail as those of {@link FeatureHost} do. Thread-safe.
  */
-public record Verifications(NameRegistry registry) {
+public record Verifications(FeatureHost host) {
   private static final String COLLECTION = "verification";
 
   /** Returns the results of all tables, including those deleted since the last purge. */
   public List<Verification> list() {
-    return new Metadata(registry).list(COLLECTION, "", Verifications::decode);
+    return host.metadata().list(COLLECTION, "", Verifications::decode);
   }
 
   Optional<Verification> find(TableId table, boolean archive) {
-    return new Metadata(registry).get(COLLECTION, key(table, archive)).map(Verifications::decode);
+    return host.metadata().get(COLLECTION, key(table, archive)).map(Verifications::decode);
   }
 
   private static Verification decode(VersionedRow row) {
@@ -34,7 +33,7 @@ public record Verifications(NameRegistry registry) {
   }
 
   void put(Verification result) {
-    Metadata metadata = new Metadata(registry);
+    Metadata metadata = host.metadata();
     String key = key(result.table(), result.archive());
     Bytes value = Verification.CODEC.encode(result);
     metadata
@@ -48,16 +47,14 @@ public record Verifications(NameRegistry registry) {
   }
 
   void delete(TableId table, boolean archive) {
-    new Metadata(registry).delete(COLLECTION, key(table, archive));
+    host.metadata().delete(COLLECTION, key(table, archive));
   }
 
   /** Deletes the results of deleted tables. */
   void purge() {
     List<Verification> results = list();
     Set<TableId> tables =
-        registry.listAll(TableData.defaultDeadline()).stream()
-            .map(TableRegistration::table)
-            .collect(Collectors.toSet());
+        host.registrations().stream().map(TableRegistration::table).collect(Collectors.toSet());
     results.stream()
         .filter(result -> !tables.contains(result.table()))
         .forEach(result -> delete(result.table(), result.archive()));

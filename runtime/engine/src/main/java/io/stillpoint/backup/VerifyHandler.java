@@ -68,10 +68,10 @@ final class VerifyHandler extends BackupJobHandler {
     this.archives = archives;
     claim =
         context
-            .backends()
+            .host()
             .budget()
             .claim(Category.VERIFICATION, () -> "verification of " + job.table().name());
-    results = new Verifications(context.registry());
+    results = new Verifications(context.host());
     result = Verification.start(job.table().id(), false, context.now());
     if (!checkpoint.isEmpty()) {
       Progress saved = Progress.CODEC.decode(checkpoint);
@@ -100,16 +100,9 @@ final class VerifyHandler extends BackupJobHandler {
     if (!claim.tryAcquire(table.instance())) {
       return waitForTurn(claim.waitReason());
     }
-    long total =
-        context
-            .control()
-            .sizes()
-            .of(BackupContext.toInfo(table))
-            .map(sizes -> sizes.items().entries())
-            .orElse(0L);
+    long total = context.host().estimateItems(table);
     yieldTo(table.instance());
-    Check.State state =
-        run(open(table.definition(), total), new TableData(context.backends(), table));
+    Check.State state = run(open(table.definition(), total), context.host().data(table));
     if (state == Check.State.WAITING) {
       claim.releaseSlot();
       return waitFor("Waiting for the recovery archive to catch up.");
@@ -129,7 +122,7 @@ final class VerifyHandler extends BackupJobHandler {
       check =
           result.archive()
               ? new ArchiveCheck(
-                  context.control().changeLogs(), context.stores().store(), archives, total, result)
+                  context.host().changeLogs(), context.stores().store(), archives, total, result)
               : new TableCheck(
                   job().table(), job().get(Parameter.REPAIR) != null, result, position);
     }

@@ -7,7 +7,6 @@ import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.JobStatus.Activity;
 import io.stillpoint.backup.JobStatus.Phase;
 import io.stillpoint.backup.config.StoreOwner;
-import io.stillpoint.backup.continuous.KnownTimelines;
 import io.stillpoint.backup.continuous.Predecessors;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.BackupInfo.Consistency;
@@ -73,7 +72,7 @@ final class WriteHandler extends BackupJobHandler {
     this.sources = sources;
     claim =
         context
-            .backends()
+            .host()
             .budget()
             .claim(Category.BACKUP, () -> job.kind().label() + " of " + job.table().name());
     folder = new BackupFolder(context, job);
@@ -174,30 +173,24 @@ final class WriteHandler extends BackupJobHandler {
     WriteContributors.requireRestorableFromItems(definition);
     origin =
         new Origin(
-            context.properties(located.instance()).backend(),
+            context.host().backendOf(located.instance()),
             snapshot.isLogical() ? Consistency.LOGICAL_COPY : Consistency.SNAPSHOT,
             snapshot.marker(),
             snapshot.keyOrdered(),
             snapshot.openedAt(),
             predecessors == null ? null : position(predecessors, definition, located.instance()));
-    return context
-        .control()
-        .sizes()
-        .of(BackupContext.toInfo(located))
-        .map(sizes -> sizes.items().entries())
-        .orElse(0L);
+    return context.host().estimateItems(located);
   }
 
   /** Returns the position of a snapshot that has just been opened. */
   private Position position(Predecessors predecessors, TableDefinition table, String instance) {
     Position next =
         predecessors
-            .next(new StoreOwner(context.registry()).assignDeployment())
-            .withTimeline(
-                new KnownTimelines(context.backends(), context.registry()).current(instance));
+            .next(new StoreOwner(context.host()).assignDeployment())
+            .withTimeline(context.host().timelines().current(instance));
     return ChangeLogSettings.of(table).hasRecovery()
         ? predecessors.besideArchive(
-            next, context.control().changeLogs().withLog(table, ChangeLog::endTime))
+            next, context.host().changeLogs().withLog(table, ChangeLog::endTime))
         : next;
   }
 

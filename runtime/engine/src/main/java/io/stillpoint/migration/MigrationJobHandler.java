@@ -82,7 +82,7 @@ final class MigrationJobHandler implements JobHandler {
     if (table == null) {
       return new Step.Done(Bytes.EMPTY);
     } else if (!table.definition().isMigrating()) {
-      Entry stored = Checkpoint.read(new TableData(context.backends(), table));
+      Entry stored = Checkpoint.read(context.host().data(table));
       Checkpoint.Listing last = Checkpoint.of(table.definition(), stored).listing();
       return last == null || last.time().plus(RETENTION).isBefore(context.now())
           ? new Step.Done(Bytes.EMPTY)

@@ -3,28 +3,23 @@ package io.stillpoint.migration;
 import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
-import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.SensitiveRecord;
-import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
-import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.migration.admin.Migrations;
@@ -80,22 +75,20 @@ final class MigrationJobs implements JobKind, AutoCloseable {
 
   /** Starts claiming jobs. Does not block. */
   MigrationJobs(
-      BackendDirectory backends,
-      TableDirectory tables,
-      ControlPlane control,
+      FeatureHost host,
       TableOperations operations,
       DynamoDbTransport transport,
       RecordSigner signer,
       JobMonitor monitor,
       Duration lease) {
-    steps = Scheduler.elastic(backends.clock(), "migration", STEP_THREADS);
-    polls = Scheduler.elastic(backends.clock(), "migration-poll", POLL_THREADS);
-    context = new MigrationContext(backends, tables, control, operations, transport, signer, polls);
+    steps = Scheduler.elastic(host.clock(), "migration", STEP_THREADS);
+    polls = Scheduler.elastic(host.clock(), "migration-poll", POLL_THREADS);
+    context = new MigrationContext(host, operations, transport, signer, polls);
     reporter = new MigrationReporter(context);
     runner = new JobRunner(monitor, this, steps, lease);
     signer.register(QUEUE, this::sources);
     instanceListener = instance -> runner.wake();
-    backends.services().addListener(instanceListener);
+    host.addInstanceListener(instanceListener);
     runner.wake();
   }
 
@@ -117,15 +110,13 @@ final class MigrationJobs implements JobKind, AutoCloseable {
 
   /** Returns the tables of the unfinished jobs. Blocks. */
   List<Target> targets() {
-    try (Lease<CoordinationStore> store = context.tables().registry().lease()) {
-      return store
-          .service()
-          .jobs()
-          .unfinished(QUEUE, MAX_JOBS, TableData.defaultDeadline())
-          .stream()
-          .map(Target::of)
-          .toList();
-    }
+    return context
+        .host()
+        .metadata()
+        .call((store, deadline) -> store.jobs().unfinished(QUEUE, MAX_JOBS, deadline))
+        .stream()
+        .map(Target::of)
+        .toList();
   }
 
   private List<SensitiveRecord> sources() {
@@ -176,7 +167,7 @@ final class MigrationJobs implements JobKind, AutoCloseable {
 
   @Override
   public void close() {
-    context.backends().services().removeListener(instanceListener);
+    context.host().removeInstanceListener(instanceListener);
     runner.close();
     polls.close();
   }

@@ -59,7 +59,7 @@ record MigrationPlanner(MigrationContext context, Request request) {
   /** Checks that the name of the copy is free, and returns the instance that would hold it. */
   private String chooseInstance(String name) {
     Deadline deadline = TableData.defaultDeadline();
-    if (context.tables().registry().find(request.account(), name, deadline).isPresent()) {
+    if (context.host().registration(request.account(), name, deadline).isPresent()) {
       throw new AdminException(
           "A table with this name already exists here. If migration:status lists it, it is the copy. Otherwise delete it, or choose another name with --as.");
     }
@@ -71,7 +71,7 @@ record MigrationPlanner(MigrationContext context, Request request) {
     Instant created = context.now().truncatedTo(ChronoUnit.MILLIS);
     SourceSettings settings =
         new SourceSettings(source, context.operations(), request.account(), name, created);
-    SourceProbe probe = new SourceProbe(source, settings, context.backends().clock());
+    SourceProbe probe = new SourceProbe(source, settings, context.host().clock());
     try {
       probe.checkStream();
     } catch (SourceException e) {

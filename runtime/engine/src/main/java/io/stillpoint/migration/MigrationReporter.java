@@ -9,7 +9,6 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.JobReport;
-import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.migration.MigrationJobs.Target;
@@ -68,7 +67,7 @@ final class MigrationReporter {
    */
   Optional<Summary> summarize(LocatedTable copy, Optional<JobReport> report) {
     TableDefinition table = copy.definition();
-    Entry stored = copy.serves() ? Checkpoint.read(new TableData(context.backends(), copy)) : null;
+    Entry stored = copy.serves() ? Checkpoint.read(context.host().data(copy)) : null;
     if (stored == null && !table.isMigrating()) {
       return Optional.empty();
     }

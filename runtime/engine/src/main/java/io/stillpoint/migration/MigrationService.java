@@ -6,21 +6,16 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.SensitiveRecord;
-import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
-import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.migration.MigrationJobs.Target;
@@ -56,28 +51,19 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   private final MigrationJobs jobs;
   private final MigrationContext context;
-  private final TableLifecycle lifecycle;
+
   private final JobMonitor monitor;
 
   @Activate
   public MigrationService(
       BundleContext bundle,
-      @Reference BackendDirectory backends,
-      @Reference TableDirectory tables,
-      @Reference ControlPlane control,
+      @Reference FeatureHost host,
       @Reference TableOperations operations,
       @Reference RecordSigner signer,
       @Reference JobMonitor monitor) {
     this(
         new MigrationJobs(
-            backends,
-            tables,
-            control,
-            operations,
-            onFirstUse(bundle),
-            signer,
-            monitor,
-            MigrationJobs.LEASE),
+            host, operations, onFirstUse(bundle), signer, monitor, MigrationJobs.LEASE),
         monitor);
   }
 
@@ -85,7 +71,6 @@ public final class MigrationService implements Migrations, AutoCloseable {
     this.jobs = jobs;
     this.monitor = monitor;
     context = jobs.context;
-    lifecycle = context.control().lifecycle();
   }
 
   private static DynamoDbTransport onFirstUse(BundleContext bundle) {
@@ -125,7 +110,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
     List<String> created = new ArrayList<>();
     for (Ready table : tables) {
       try {
-        lifecycle.create(table.copy(), table.plan().instance(), TableData.defaultDeadline());
+        context.host().create(table.copy(), table.plan().instance());
         created.add(table.plan().table());
       } catch (StorageException | ServiceException e) {
         created.forEach(name -> abort(request.account(), name));
@@ -218,8 +203,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public void forceFinish(String account, String table) {
-    Flush flush =
-        retry(() -> new TableData(context.backends(), locateCopy(account, table)).flush());
+    Flush flush = retry(() -> context.host().data(locateCopy(account, table)).flush());
     change(
         account,
         table,
@@ -245,20 +229,17 @@ public final class MigrationService implements Migrations, AutoCloseable {
     retry(
         () -> {
           LocatedTable copy = locateCopy(account, table);
-          TableDefinition read = copy.definition();
-          lifecycle.delete(
-              new TableInfo(read, read.status(), copy.stored().revision(), copy.instance()),
-              context.now());
+          context.host().delete(copy);
           return copy;
         });
-    NameRegistry names = context.tables().registry();
-    await(() -> names.find(account, table, TableData.defaultDeadline()).isEmpty());
+
+    await(() -> context.host().registration(account, table, TableData.defaultDeadline()).isEmpty());
   }
 
   private void change(String account, String table, Consumer<Checkpoint> command) {
     retry(
         () -> {
-          TableData copy = new TableData(context.backends(), locateCopy(account, table));
+          TableData copy = context.host().data(locateCopy(account, table));
           Entry stored = Checkpoint.read(copy);
           Checkpoint checkpoint = Checkpoint.of(copy.copy().definition(), stored);
           command.accept(checkpoint);

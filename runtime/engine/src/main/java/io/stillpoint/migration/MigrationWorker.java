@@ -78,11 +78,10 @@ final class MigrationWorker implements AutoCloseable {
     table = copy.copy().definition();
     source =
         new SourceTable(context.transport(), table.setting(TableMigration.SETTING).orElseThrow());
-    claim =
-        context.backends().budget().claim(Category.TRANSFER, () -> "migration of " + table.name());
+    claim = context.host().budget().claim(Category.TRANSFER, () -> "migration of " + table.name());
     stream = new StreamFollower(context, source, checkpoint);
     BatchSizer writes = copy.batchSizer("load migrated", SourceReader.MAX_ITEMS_PER_SCAN);
-    reader = new SourceReader(context.backends(), source, table.key(), writes);
+    reader = new SourceReader(context.host(), source, table.key(), writes);
     updates = new TableSink(copy, writes, true);
     changes = new ChangedKeys(reader, updates, checkpoint);
     started = context.now();
@@ -204,7 +203,7 @@ final class MigrationWorker implements AutoCloseable {
             : loadExport(((ExportProgress) copying.progress()).position(), until);
     if (complete) {
       checkpoint.completeCopy(context.now());
-      context.control().sizes().invalidate(table.id());
+      context.host().invalidateSizes(table.id());
       close();
     }
   }
@@ -215,7 +214,7 @@ final class MigrationWorker implements AutoCloseable {
         export = new SourceCursor(new ExportFolder(source.migration().export()).open(table), from);
       }
       if (export.seek(until)) {
-        new Pipeline(context.backends().budget().helpers(), new TableSink(copy, resumed), until)
+        new Pipeline(context.host().budget().helpers(), new TableSink(copy, resumed), until)
             .run(List.of(new ItemRange(export, table.key())), checkpoint::advanceExport);
       }
       return export.isExhausted();
@@ -239,7 +238,7 @@ final class MigrationWorker implements AutoCloseable {
 
   private SourceComparison comparison(ComparisonProgress progress) {
     if (comparison == null) {
-      comparison = new SourceComparison(reader, updates, progress, context.backends().clock());
+      comparison = new SourceComparison(reader, updates, progress, context.host().clock());
     }
     return comparison;
   }

@@ -4,8 +4,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Throttle;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.Parallel;
 import io.stillpoint.engine.job.transfer.Pipeline;
 import io.stillpoint.engine.job.transfer.Range;
@@ -50,12 +50,12 @@ final class SourceReader {
   private volatile int itemsPerScan = MAX_ITEMS_PER_SCAN;
 
   /** Creates a reader whose batches are no larger than {@code writes} allows for the copy. */
-  SourceReader(BackendDirectory backends, SourceTable source, KeySchema schema, BatchSizer writes) {
+  SourceReader(FeatureHost host, SourceTable source, KeySchema schema, BatchSizer writes) {
     this.source = source;
     this.schema = schema;
     this.writes = writes;
-    helpers = backends.budget().helpers();
-    throttle = new Throttle(backends.clock()).limitTo(source.migration().rate());
+    helpers = host.budget().helpers();
+    throttle = new Throttle(host.clock()).limitTo(source.migration().rate());
   }
 
   /**

@@ -199,7 +199,7 @@ class BackupJobTest extends BackupFixture {
         server.client.fails(
             "DescribeBackup",
             "{'BackupArn':'" + server.service.jobs().find(id).orElseThrow().arn() + "'}"));
-    BackupMonitor monitor = new BackupMonitor(server.service, server.engine.registry, server.saver);
+    BackupMonitor monitor = new BackupMonitor(server.service, server.engine.host, server.saver);
     assertEquals(Result.Status.WARN, monitor.execute().getStatus());
     assertEquals(List.of(), monitor.metrics());
     server.context.stores().configure(Map.of("schedule.daily.every", "1d"));

@@ -63,7 +63,7 @@ class BackupKillTest {
       BackupStep step, Path folder, TestBackend backend) {
     try (TestEngine engine = TestEngine.on(backend)) {
       BackupCatalog catalog =
-          new BackupCatalog(engine.registry, BackupStores.of(folder, Map.of(), null));
+          new BackupCatalog(engine.host, BackupStores.of(folder, Map.of(), null));
       catalog.sync(false);
       boolean restoring =
           step.compareTo(BackupStep.TABLE_CREATED) >= 0 && step != BackupStep.MANIFEST_DELETED;

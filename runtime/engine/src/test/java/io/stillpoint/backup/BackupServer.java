@@ -20,6 +20,7 @@ import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
+import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.TestKeys;
@@ -98,10 +99,7 @@ final class BackupServer implements AutoCloseable {
     signatures = new RecordSignatures(keys);
     context =
         new BackupContext(
-            engine.backends,
-            engine.registry,
-            engine.tables,
-            engine.control,
+            engine.host,
             source,
             stores,
             signatures,
@@ -112,12 +110,13 @@ final class BackupServer implements AutoCloseable {
                   steps.add(step);
                   onStep.accept(step);
                 }));
-    service = BackupService.of(context, settings, engine.jobs, lease);
+    service = BackupService.of(context, engine.jobs, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    saver = new StateSaver(engine.backends, engine.registry, service, keys);
+    saver = new StateSaver(engine.host, service, new KeyRecovery(keys));
     recovery =
-        new DisasterRecoveryAdmin(service, operations, engine.operations, engine.registry, keys);
+        new DisasterRecoveryAdmin(
+            service, operations, engine.operations, engine.host, new KeyRecovery(keys));
 
     jobs = new JobAdmin(engine.jobs);
     requests =

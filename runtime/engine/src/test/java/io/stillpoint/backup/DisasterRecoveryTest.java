@@ -415,8 +415,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     assertEquals(
         Map.of("supplied-" + leaked, KeyRecovery.Outcome.REVOKED_HERE),
         new KeyRecovery(restarted).restore(Map.of(), Set.of(leaked), null, false));
-    StateSaver saver =
-        new StateSaver(next.engine.backends, next.engine.registry, next.service, restarted);
+    StateSaver saver = new StateSaver(next.engine.host, next.service, new KeyRecovery(restarted));
     saver.run();
     saver.close();
     assertEquals(Set.of(), TestKeys.usable(restarted));

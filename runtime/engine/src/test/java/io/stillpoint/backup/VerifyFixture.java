@@ -209,7 +209,7 @@ abstract class VerifyFixture extends BackupFixture {
   }
 
   VerificationAdmin admin() {
-    return new VerificationAdmin(server.service, server.engine.registry);
+    return new VerificationAdmin(server.service, server.engine.host);
   }
 
   /** Verifies the table, and returns the sorted findings. */

@@ -150,14 +150,7 @@ class MigrationTest {
       migrations =
           new MigrationService(
               new MigrationJobs(
-                  engine.backends,
-                  engine.tables,
-                  engine.control,
-                  engine.operations,
-                  transport,
-                  signatures,
-                  engine.jobs,
-                  lease),
+                  engine.host, engine.operations, transport, signatures, engine.jobs, lease),
               engine.jobs);
       requests.setFeatures(() -> List.of(new MigrationFeature(migrations)));
     }

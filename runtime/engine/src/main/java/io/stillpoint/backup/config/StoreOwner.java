@@ -9,10 +9,10 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class StoreOwner {
   private static final String TOKEN = "token";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
-  private final NameRegistry registry;
+  private final FeatureHost host;
   private final Metadata metadata;
 
   /** Null unless the last check has passed. */
@@ -69,9 +69,9 @@ public final class StoreOwner {
     }
   }
 
-  public StoreOwner(NameRegistry registry) {
-    this.registry = registry;
-    metadata = new Metadata(registry);
+  public StoreOwner(FeatureHost host) {
+    this.host = host;
+    metadata = host.metadata();
   }
 
   /** Returns the deployment's ID, once it has one. */
@@ -105,7 +105,7 @@ public final class StoreOwner {
         throw e;
       }
     }
-    recheck = registry.clock().after(RECHECK_INTERVAL);
+    recheck = host.clock().after(RECHECK_INTERVAL);
   }
 
   /** Replaces the token, which excludes all copies made so far. Fails as {@link #require} does. */

@@ -118,7 +118,7 @@ final class Archiver implements TablePoller.Task {
 
   private boolean isRunningElsewhere(ArchiverState state) {
 
-    return context.registry().isShared()
+    return context.shared().getAsBoolean()
         && !state.server().equals(context.server())
         && !requireNonNull(takeover).hasPassed();
   }

@@ -2,28 +2,32 @@ package io.stillpoint.backup.continuous;
 
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.catalog.KnownTimelines;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.time.EngineClock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * What the archivers of one server share.
  *
+ * @param shared whether other servers can use the same metadata store
  * @param ownerCheck throws if the store belongs to a copy of this deployment
  * @param deployment supplies the deployment's ID; may block
+ * @param knownItems estimates the items of a table without blocking; 0 if unknown
  * @param server unique to this server's run
  * @param clock decides when bases are due and when files expire
  */
 record ArchiverContext(
     ChangeLogs logs,
-    NameRegistry registry,
+    BooleanSupplier shared,
     BackupStores stores,
     Consumer<BackupStore> ownerCheck,
     Supplier<String> deployment,
     KnownTimelines timelines,
-    TableSizes sizes,
+    ToLongFunction<TableHandle> knownItems,
     String server,
     EngineClock clock) {}

@@ -1,12 +1,9 @@
 package io.stillpoint.backup.continuous;
 
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.format.table.TableDefinition;
-import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -79,13 +76,6 @@ final class BaseCopyProgress {
 
   /** Returns 0 until the table has been measured in the background. */
   private long estimateItems(TableHandle table) {
-    TableDefinition definition = table.definition();
-    TableInfo info =
-        new TableInfo(definition, definition.status(), table.revision(), table.instance());
-    return context
-        .sizes()
-        .of(info, Deadline.after(Duration.ZERO))
-        .map(sizes -> sizes.items().entries())
-        .orElse(0L);
+    return context.knownItems().applyAsLong(table);
   }
 }

@@ -7,11 +7,9 @@ import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableSizes;
-import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.catalog.KnownTimelines;
 import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.EngineClock;
@@ -80,35 +78,29 @@ public final class ContinuousBackups implements AutoCloseable {
     }
   }
 
-  public ContinuousBackups(
-      BackendDirectory backends,
-      NameRegistry registry,
-      ChangeLogs logs,
-      BackupStores stores,
-      JobMonitor monitor,
-      TableSizes sizes) {
+  public ContinuousBackups(FeatureHost host, BackupStores stores, JobMonitor monitor) {
     this.monitor = monitor;
     this.stores = stores;
-    clock = backends.clock();
-    owner = new StoreOwner(registry);
-    timelines = new KnownTimelines(backends, registry);
+    clock = host.clock();
+    owner = new StoreOwner(host);
+    timelines = host.timelines();
     ArchiverContext context =
         new ArchiverContext(
-            logs,
-            registry,
+            host.changeLogs(),
+            host::isShared,
             stores,
             owner::require,
             owner::assignDeployment,
             timelines,
-            sizes,
+            host::lastKnownItems,
             UUID.randomUUID().toString(),
             clock);
     poller =
-        new TablePoller<>(
-            "archiver",
-            backends,
-            table -> ChangeLogSettings.of(table).hasRecovery(),
-            table -> new Archiver(context, table));
+        host.changeLogs()
+            .newPoller(
+                "archiver",
+                table -> ChangeLogSettings.of(table).hasRecovery(),
+                table -> new Archiver(context, table));
     cleaner = new Scheduler(clock, "archive-cleanup", 1);
     cleaner.repeat(this::clean, FIRST_CLEANUP, CLEANUP_INTERVAL);
     monitor.addSource(baseCopies);
@@ -131,7 +123,7 @@ public final class ContinuousBackups implements AutoCloseable {
 
   /** Returns a resolver that knows this server's timelines, and those of some saved states. */
   public Resolver resolver(List<SavedState> states) {
-    return new Resolver(timelines.abandoned(states), owner::deployment);
+    return new Resolver(timelines.abandoned(SavedState.abandonedIn(states)), owner::deployment);
   }
 
   /**
@@ -183,7 +175,10 @@ public final class ContinuousBackups implements AutoCloseable {
             .anyMatch(
                 each -> each.table().id().equals(window.table().id()) && !each.problem().isEmpty());
     String problem;
-    if (archives.timelineOf(window).filter(timelines.superseded(List.of())::contains).isPresent()) {
+    if (archives
+        .timelineOf(window)
+        .filter(timelines.superseded(SavedState.supersededIn(List.of()))::contains)
+        .isPresent()) {
       problem =
           "has not continued since its database was rolled back, so its end differs from the table";
     } else if (lag.compareTo(failing ? MAX_FAILING_LAG : MAX_LAG) > 0) {

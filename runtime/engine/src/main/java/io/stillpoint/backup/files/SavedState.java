@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,20 @@ public record SavedState(
                 fields.required("name", TEXT, Table::name),
                 fields.required("instance", TEXT, Table::instance),
                 fields.optional("table", TABLE_DEFINITION, Table::definition));
+  }
+
+  /** Returns the timelines that any of some states records as abandoned. */
+  public static Set<String> abandonedIn(List<SavedState> states) {
+    return states.stream()
+        .flatMap(state -> state.abandonedTimelines().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the timelines that any of some states records as superseded. */
+  public static Set<String> supersededIn(List<SavedState> states) {
+    return states.stream()
+        .flatMap(state -> state.supersededTimelines().stream())
+        .collect(Collectors.toSet());
   }
 
   /** Returns the IDs of the deployments that have saved their state in a store. */

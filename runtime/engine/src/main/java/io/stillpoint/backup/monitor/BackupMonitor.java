@@ -11,9 +11,8 @@ import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,24 +38,22 @@ import org.osgi.service.component.annotations.Reference;
     property = "hc.name=backups")
 public final class BackupMonitor implements MetricSource, HealthCheck {
   private final BackupService service;
-  private final NameRegistry registry;
+  private final FeatureHost host;
   private final StateSaver saver;
 
   @Activate
   public BackupMonitor(
-      @Reference BackupService service,
-      @Reference NameRegistry registry,
-      @Reference StateSaver saver) {
+      @Reference BackupService service, @Reference FeatureHost host, @Reference StateSaver saver) {
     this.saver = saver;
     this.service = service;
-    this.registry = registry;
+    this.host = host;
   }
 
   @Override
   public List<Metric> metrics() {
     Map<TableId, Instant> latest = latestBackups();
     List<Metric> metrics = new ArrayList<>();
-    for (TableRegistration row : registry.listAll(TableData.defaultDeadline())) {
+    for (TableRegistration row : host.registrations()) {
       Instant time = latest.get(row.table());
       if (time != null) {
         double age = Duration.between(time, service.now()).toMillis() / 1000.0;
@@ -105,7 +102,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     problems.removeIf(saver.problem()::endsWith);
     problems.add(saver.problem());
     try {
-      problems.addAll(failures(service, registry, BackupJob.Kind.BACKUP));
+      problems.addAll(failures(service, host, BackupJob.Kind.BACKUP));
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
@@ -116,12 +113,12 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   }
 
   /** Describes the tables whose last job of a kind has failed. */
-  static List<String> failures(BackupService service, NameRegistry registry, BackupJob.Kind kind) {
+  static List<String> failures(BackupService service, FeatureHost host, BackupJob.Kind kind) {
     Map<TableId, BackupJob> latest = new HashMap<>();
     service.jobs().all().stream()
         .filter(job -> job.kind() == kind && job.status().isFinished())
         .forEach(job -> latest.put(job.table().id(), job));
-    return registry.listAll(TableData.defaultDeadline()).stream()
+    return host.registrations().stream()
         .map(row -> latest.get(row.table()))
         .filter(job -> job != null && job.status().state() == JobStatus.State.FAILED)
         .map(

@@ -12,8 +12,8 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -37,12 +37,12 @@ import org.osgi.service.component.annotations.Reference;
     property = "hc.name=verification")
 public final class VerificationAdmin implements TableVerifier, MetricSource, HealthCheck {
   private final BackupService service;
-  private final NameRegistry registry;
+  private final FeatureHost host;
 
   @Activate
-  public VerificationAdmin(@Reference BackupService service, @Reference NameRegistry registry) {
+  public VerificationAdmin(@Reference BackupService service, @Reference FeatureHost host) {
     this.service = service;
-    this.registry = registry;
+    this.host = host;
   }
 
   @Override
@@ -76,9 +76,9 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
         "table:verifications",
         () -> {
           Map<TableId, List<Verification>> results =
-              new Verifications(registry)
+              new Verifications(host)
                   .list().stream().collect(Collectors.groupingBy(Verification::table));
-          return registry.listAll(TableData.defaultDeadline()).stream()
+          return host.registrations().stream()
               .sorted(Comparator.comparing(TableRegistration::name))
               .flatMap(
                   row ->
@@ -130,7 +130,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
                   "The %s verification of '%s' found mismatches: %d; see table:verifications."
                       .formatted(last.scope(), last.table(), last.unrepaired()))
           .forEach(problems::add);
-      problems.addAll(BackupMonitor.failures(service, registry, Kind.VERIFY));
+      problems.addAll(BackupMonitor.failures(service, host, Kind.VERIFY));
     } catch (AdminException | StorageException | ServiceException e) {
       problems.add("Cannot read the results: " + e.getMessage());
     }

@@ -9,10 +9,9 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.AdminErrors;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
-import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.RestoreTableToPointInTime;
@@ -39,7 +38,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   private final BackupService service;
   private final BackupOperations operations;
   private final TableOperations tables;
-  private final NameRegistry registry;
+  private final FeatureHost host;
   private final KeyRecovery keys;
 
   @Activate
@@ -47,13 +46,13 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       @Reference BackupService service,
       @Reference BackupOperations operations,
       @Reference TableOperations tables,
-      @Reference NameRegistry registry,
-      @Reference KeyRing ring) {
+      @Reference FeatureHost host,
+      @Reference KeyRecovery keys) {
     this.service = service;
     this.operations = operations;
     this.tables = tables;
-    this.registry = registry;
-    keys = new KeyRecovery(ring);
+    this.host = host;
+    this.keys = keys;
   }
 
   @Override
@@ -123,7 +122,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   }
 
   private Plan run(Request request, Mode mode) {
-    SourceSelector selector = new SourceSelector(service, registry, request);
+    SourceSelector selector = new SourceSelector(service, host, request);
     // A wrong master key must fail before anything has changed.
     List<KeyStep> keySteps = recoverKeys(selector, request, Mode.DRY_RUN);
     var context = new TableRecovery.Context(service, operations, tables, selector, request);

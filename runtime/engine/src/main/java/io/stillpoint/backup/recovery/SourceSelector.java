@@ -10,8 +10,7 @@ import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.Throwables;
@@ -62,7 +61,7 @@ final class SourceSelector {
   private final Set<String> supersededTimelines;
   private final Map<TableName, RestoreSource> chosenByOperator = new HashMap<>();
 
-  SourceSelector(BackupService service, NameRegistry registry, DisasterRecovery.Request request) {
+  SourceSelector(BackupService service, FeatureHost host, DisasterRecovery.Request request) {
     this.service = service;
     includeDeleted = request.unlisted();
     List<SavedState> states = SavedState.loadAll(service.stores().store());
@@ -71,10 +70,11 @@ final class SourceSelector {
     for (SavedState other : deployments.others()) {
       other.tables().forEach(table -> listedTables.add(table.id()));
     }
-    registry.listAll(TableData.defaultDeadline()).forEach(row -> listedTables.add(row.table()));
+    host.registrations().forEach(row -> listedTables.add(row.table()));
     listing = Listing.all(service.stores().store());
     resolver = service.continuous().resolver(states);
-    supersededTimelines = service.continuous().timelines().superseded(states);
+    supersededTimelines =
+        service.continuous().timelines().superseded(SavedState.supersededIn(states));
     request.sources().forEach(this::addOperatorsChoice);
   }
 

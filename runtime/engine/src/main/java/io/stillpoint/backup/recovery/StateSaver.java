@@ -6,16 +6,13 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.config.StoreOwner;
-import io.stillpoint.backup.continuous.KnownTimelines;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.KnownTimelines;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
-import io.stillpoint.engine.dynamodb.auth.KeyRing;
-import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -49,8 +46,7 @@ public final class StateSaver {
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  private final BackendDirectory backends;
-  private final NameRegistry registry;
+  private final FeatureHost host;
   private final BackupService service;
   private final KeyRecovery keys;
   private final Scheduler scheduler;
@@ -58,15 +54,12 @@ public final class StateSaver {
 
   @Activate
   public StateSaver(
-      @Reference BackendDirectory backends,
-      @Reference NameRegistry registry,
-      @Reference BackupService service,
-      @Reference KeyRing ring) {
-    this.backends = backends;
-    this.registry = registry;
+      @Reference FeatureHost host, @Reference BackupService service, @Reference KeyRecovery keys) {
+
+    this.host = host;
     this.service = service;
-    keys = new KeyRecovery(ring);
-    scheduler = new Scheduler(backends.clock(), "state-saver", 1);
+    this.keys = keys;
+    scheduler = new Scheduler(host.clock(), "state-saver", 1);
   }
 
   @Activate
@@ -105,7 +98,7 @@ public final class StateSaver {
   private void save(BackupStore store) {
     // The state's time must precede all that is read for it.
     Instant now = service.now();
-    List<TableRegistration> rows = registry.listAll(TableData.defaultDeadline());
+    List<TableRegistration> rows = host.registrations();
     Map<String, String> activeKeys = keys.activeRows();
     if (rows.isEmpty() && activeKeys.isEmpty() && service.findDeployment().isEmpty()) {
       // A server that was never used leaves no state, which a recovery would offer as a choice.
@@ -116,7 +109,7 @@ public final class StateSaver {
     if (previous.isEmpty()) {
       SavedState.requireKeys(store);
     }
-    new StoreOwner(registry).renew(store, deployment);
+    new StoreOwner(host).renew(store, deployment);
     // After a recovery, the state may be the only record of a revocation.
     Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
     KnownTimelines timelines = service.continuous().timelines();
@@ -127,8 +120,8 @@ public final class StateSaver {
             describeTables(rows, previous.map(SavedState::tables).orElse(List.of())),
             activeKeys,
             revoked,
-            timelines.abandoned(previous.stream().toList()),
-            timelines.superseded(previous.stream().toList()));
+            timelines.abandoned(previous.map(SavedState::abandonedTimelines).orElse(Set.of())),
+            timelines.superseded(previous.map(SavedState::supersededTimelines).orElse(Set.of())));
     if (previous.isEmpty() || isOutdated(previous.get(), next)) {
       next.save(store);
     }
@@ -180,7 +173,7 @@ public final class StateSaver {
   /** Returns the tables of an instance, or none if it is unavailable. */
   private Map<TableId, StoredTable> catalog(String instance) {
     try {
-      return backends.unleased(instance).tables(TableData.defaultDeadline()).stream()
+      return host.storedTables(instance).stream()
           .collect(Collectors.toMap(StoredTable::id, table -> table));
     } catch (StorageException | ServiceException e) {
       return Map.of();

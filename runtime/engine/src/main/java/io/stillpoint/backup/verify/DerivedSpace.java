@@ -7,11 +7,6 @@ import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.item.write.MaintenanceWrites;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.key.KeyCodec;
@@ -195,13 +190,7 @@ record DerivedSpace(TableData data, int space) {
   }
 
   private boolean commit(Change... changes) {
-    LocatedTable copy = data.copy();
-    TableHandle handle = new TableHandle(table(), copy.stored().revision(), copy.instance());
-    try (Lease<StorageEngine> lease = data.backends().lease(copy.instance())) {
-      return MaintenanceWrites.commit(
-              lease.service(), handle, List.of(changes), TableData.defaultDeadline())
-          .isEmpty();
-    }
+    return data.commitAtomically(List.of(changes));
   }
 
   private static @Nullable Bytes value(@Nullable Entry entry) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -74,6 +75,12 @@ public final class ChangeLogs implements AutoCloseable {
 
   public Sequencer sequencer() {
     return sequencer;
+  }
+
+  /** Starts a task for each table that meets a condition. The caller closes the poller. */
+  public <T extends TablePoller.Task> TablePoller<T> newPoller(
+      String name, Predicate<TableDefinition> condition, Function<TableDefinition, T> factory) {
+    return new TablePoller<>(name, backends, condition, factory);
   }
 
   /**

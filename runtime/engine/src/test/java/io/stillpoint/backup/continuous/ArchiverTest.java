@@ -22,11 +22,11 @@ import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.KnownTimelines;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
@@ -147,12 +147,12 @@ class ArchiverTest {
         new Archiver(
             new ArchiverContext(
                 logs,
-                registry,
+                registry::isShared,
                 stores,
                 store -> {},
                 () -> "deployment",
                 new KnownTimelines(backends, registry),
-                new TableSizes(backends, task -> {}),
+                table -> 0,
                 "server",
                 clock),
             TABLE);

@@ -18,7 +18,7 @@ final class MigrationMutants {
             .edit(
                 "migration/MigrationJobHandler.java",
                 "copy = context.alter(table, table.definition());",
-                "copy = new TableData(context.backends(), table);"),
+                "copy = context.host().data(table);"),
         Mutant.ofEngine(
                 "a migration finishes while its source is written",
                 TEST + "refusesToFinishWhileTheSourceIsWritten",

@@ -14,12 +14,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Converts access keys to and from their saved form, in which the secrets stay encrypted. Methods
  * block, and fail as those of {@link KeyRing} do.
  */
-public record KeyRecovery(KeyRing ring) {
+@Component(service = KeyRecovery.class)
+public final class KeyRecovery {
+  private final KeyRing ring;
+
+  @Activate
+  public KeyRecovery(@Reference KeyRing ring) {
+    this.ring = ring;
+  }
+
   /** What a restore does with a saved key. */
   public enum Outcome {
     RESTORE,

@@ -27,7 +27,9 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BatchSizers;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.item.write.MaintenanceWrites;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
@@ -224,6 +226,20 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
       all &= commitBatch(changes.subList(from, Math.min(changes.size(), from + size)));
     }
     return all;
+  }
+
+  /**
+   * Applies all changes or none, ordered with the clients' writes.
+   *
+   * @return false if an expectation did not hold
+   */
+  public boolean commitAtomically(List<Change> changes) {
+    TableHandle handle =
+        new TableHandle(copy.definition(), copy.stored().revision(), copy.instance());
+    try (Lease<StorageEngine> lease = backends.lease(copy.instance())) {
+      return MaintenanceWrites.commit(lease.service(), handle, changes, defaultDeadline())
+          .isEmpty();
+    }
   }
 
   private boolean commitBatch(List<Change> changes) {

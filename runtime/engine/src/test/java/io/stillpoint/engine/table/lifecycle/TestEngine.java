@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
@@ -49,6 +50,7 @@ public final class TestEngine implements AutoCloseable {
   public final JobMonitor jobs = new JobMonitor(registry);
   public final ControlPlane control;
   public final TableOperations operations;
+  public final FeatureHost host;
 
   /** Whether instances are registered as shared with other servers. */
   private final boolean shared;
@@ -77,8 +79,9 @@ public final class TestEngine implements AutoCloseable {
             jobs,
             new TableLifecycle(backends, registry, tables, StepListeners.of(onStep), takeoverDelay),
             lease);
-    operations =
-        new TableOperations(backends, registry, tables, control, new SettingsSource(SETTINGS));
+    SettingsSource settings = new SettingsSource(SETTINGS);
+    operations = new TableOperations(backends, registry, tables, control, settings);
+    host = new FeatureHost(backends, tables, control, settings);
   }
 
   /** Starts an engine with the backend as its home instance, and waits for admission. */

@@ -1,8 +1,6 @@
-package io.stillpoint.backup.continuous;
+package io.stillpoint.engine.catalog;
 
-import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.timeline.History;
 import io.stillpoint.engine.catalog.timeline.Timeline;
 import java.util.ArrayList;
@@ -13,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the backup store's users what this server knows about timelines. Does not block. */
+/** Tells features what this server knows about timelines. Does not block. */
 public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
   /** Returns the ID of an instance's current timeline, or null if it has none. */
   public @Nullable String current(String instance) {
@@ -25,7 +23,7 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
   }
 
   /** Returns whether a timeline is in an instance's history, which overrules all saved states. */
-  boolean isKnown(String timeline) {
+  public boolean isKnown(String timeline) {
     return histories()
         .flatMap(history -> history.timelines().stream())
         .anyMatch(each -> each.id().equals(timeline));
@@ -36,17 +34,15 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
    *
    * @param saved supplies them for the instances that this server has not verified
    */
-  public Set<String> abandoned(List<SavedState> saved) {
-    Set<String> abandoned = new HashSet<>();
-    saved.forEach(state -> abandoned.addAll(state.abandonedTimelines()));
+  public Set<String> abandoned(Set<String> saved) {
+    Set<String> abandoned = new HashSet<>(saved);
     histories().forEach(history -> update(abandoned, history));
     return abandoned;
   }
 
   /** Like {@link #abandoned}, but also returns the ancestors of the current timelines. */
-  public Set<String> superseded(List<SavedState> saved) {
-    Set<String> superseded = new HashSet<>();
-    saved.forEach(state -> superseded.addAll(state.supersededTimelines()));
+  public Set<String> superseded(Set<String> saved) {
+    Set<String> superseded = new HashSet<>(saved);
     histories()
         .flatMap(
             history -> history.timelines().stream().filter(each -> !each.equals(history.current())))

@@ -1,0 +1,220 @@
+package io.stillpoint.engine.feature;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.KnownTimelines;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.lifecycle.TableFinder;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.TableRef;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * What the engine offers a {@link Feature}: tables, their bulk data, the means to run jobs, and the
+ * change log. It hides how tables are routed, cached and placed on backends.
+ *
+ * <p>Methods about tables block until their deadline, or {@link TableData#defaultDeadline} if they
+ * take none. They throw {@code ServiceException} or {@code StorageException}. Thread-safe.
+ */
+@Component(service = FeatureHost.class)
+public final class FeatureHost {
+  private final BackendDirectory backends;
+  private final NameRegistry registry;
+  private final TableDirectory tables;
+  private final ControlPlane control;
+  private final SettingsSource settings;
+
+  @Activate
+  public FeatureHost(
+      @Reference BackendDirectory backends,
+      @Reference TableDirectory tables,
+      @Reference ControlPlane control,
+      @Reference SettingsSource settings) {
+    this.backends = backends;
+    this.registry = tables.registry();
+    this.tables = tables;
+    this.control = control;
+    this.settings = settings;
+  }
+
+  // Tables
+
+  /** Returns the region in the ARNs of tables. Does not block. */
+  public String region() {
+    return settings.current().region();
+  }
+
+  /** Returns the registered tables of all accounts. */
+  public List<TableRegistration> registrations() {
+    return registry.listAll(TableData.defaultDeadline());
+  }
+
+  /** Returns the table that has a name, even if its instance is unavailable. */
+  public Optional<TableRegistration> registration(String account, String name, Deadline deadline) {
+    return registry.find(account, name, deadline);
+  }
+
+  /** Finds a table in any status, as clients see it. */
+  public Optional<TableInfo> find(String account, TableRef ref, Deadline deadline) {
+    return new TableFinder(registry, tables, control.lifecycle()).find(account, ref, deadline);
+  }
+
+  /** Reads a table from the instance that has its current copy, without using a cache. */
+  public Optional<LocatedTable> locate(TableRegistration table) {
+    return tables.locator().locate(table, TableData.defaultDeadline());
+  }
+
+  /** Reads all tables of one instance in one call, including copies that do not serve. */
+  public List<StoredTable> storedTables(String instance) {
+    return backends.unleased(instance).tables(TableData.defaultDeadline());
+  }
+
+  /** Returns the name of an instance's backend, such as {@code postgres}. */
+  public String backendOf(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      return lease.properties().backend();
+    }
+  }
+
+  /**
+   * Starts creating a table.
+   *
+   * @param table a definition with the status CREATING. Without a due time, it keeps that status
+   *     until the feature alters it
+   * @throws io.stillpoint.protocol.error.ServiceException RESOURCE_IN_USE if the name is taken
+   */
+  public void create(TableDefinition table, String instance) {
+    control.lifecycle().create(table, instance, TableData.defaultDeadline());
+  }
+
+  /** Returns whether any server is still creating, updating or deleting a table. */
+  public boolean hasActiveIntent(TableId table) {
+    return new TableIntents(registry).isActive(table, TableData.defaultDeadline());
+  }
+
+  /**
+   * Stores a definition. The new revision fences off all who use the table at an earlier one.
+   *
+   * @throws io.stillpoint.api.error.StaleRevisionException if the table has changed since it was
+   *     located; nothing was changed
+   */
+  public LocatedTable alter(LocatedTable table, TableDefinition next, Deadline deadline) {
+    return tables.locator().alter(table, next, deadline);
+  }
+
+  /**
+   * Makes this server use an altered table at once, and start the work that its definition calls
+   * for. Other servers notice the change later. Does not block.
+   */
+  public void announce(LocatedTable altered) {
+    tables.update(altered.stored(), altered.instance());
+    control.transitions().watch(altered.instance(), altered.stored());
+  }
+
+  /** Starts deleting a table, without the checks of DeleteTable. Fails like {@link #alter}. */
+  public void delete(LocatedTable table) {
+    control.lifecycle().delete(toInfo(table), clock().instant());
+  }
+
+  /** Returns about how many items a table has, or 0 if that is unknown. */
+  public long estimateItems(LocatedTable table) {
+    return items(control.sizes().of(toInfo(table)));
+  }
+
+  /** Like {@link #estimateItems}, but does not wait for a measurement. */
+  public long lastKnownItems(TableHandle table) {
+    TableDefinition definition = table.definition();
+    TableInfo info =
+        new TableInfo(definition, definition.status(), table.revision(), table.instance());
+    return items(control.sizes().of(info, Deadline.after(Duration.ZERO)));
+  }
+
+  private static long items(Optional<TableSizes.Sizes> sizes) {
+    return sizes.map(known -> known.items().entries()).orElse(0L);
+  }
+
+  /** Discards the cached sizes of a table that has been loaded. Does not block. */
+  public void invalidateSizes(TableId table) {
+    control.sizes().invalidate(table);
+  }
+
+  private static TableInfo toInfo(LocatedTable table) {
+    TableDefinition definition = table.definition();
+    return new TableInfo(
+        definition, definition.status(), table.stored().revision(), table.instance());
+  }
+
+  // Bulk data
+
+  /** Returns access to the entries of a table at the located revision. Does not block. */
+  public TableData data(LocatedTable table) {
+    return new TableData(backends, table);
+  }
+
+  // Jobs
+
+  public EngineClock clock() {
+    return backends.clock();
+  }
+
+  /** Returns the slots, memory and threads that all jobs of this server share. */
+  public JobBudget budget() {
+    return backends.budget();
+  }
+
+  /** Returns the metadata store, in which a feature keeps collections of its own. */
+  public Metadata metadata() {
+    return new Metadata(registry);
+  }
+
+  /** Returns whether other servers can use the same metadata store. */
+  public boolean isShared() {
+    return registry.isShared();
+  }
+
+  /**
+   * Passes on the name of each instance that appears, changes or goes. The listener must not block.
+   */
+  public void addInstanceListener(Consumer<String> listener) {
+    backends.services().addListener(listener);
+  }
+
+  public void removeInstanceListener(Consumer<String> listener) {
+    backends.services().removeListener(listener);
+  }
+
+  // The change log
+
+  public ChangeLogs changeLogs() {
+    return control.changeLogs();
+  }
+
+  /** Returns the timelines, to which the positions in change logs refer. */
+  public KnownTimelines timelines() {
+    return new KnownTimelines(backends, registry);
+  }
+}
