@@ -59,6 +59,7 @@
                       <replacestring from="@version@" to="]]#$!{version}#[["/>
                       <replacestring from="@stillpoint@" to="${project.version}"/>
                       <replacestring from="@bnd@" to="${bnd.version}"/>
+                      <replacestring from="@jspecify@" to="${jspecify.version}"/>
                       <replacestring from="@slf4j@" to="${slf4j.version}"/>
                       <replacestring from="@felix.framework@" to="${felix.framework.version}"/>
                       <replacestring from="@osgi.component@" to="${osgi.component.version}"/>

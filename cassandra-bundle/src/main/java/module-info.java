@@ -1,4 +1,5 @@
 /** The Cassandra backend. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.cassandra {
   requires io.netty.common;
   requires io.netty.handler;
@@ -7,5 +8,6 @@ module io.stillpoint.cassandra {
   requires java.driver.core;
   requires org.slf4j;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
   requires static org.osgi.service.component.annotations;
 }

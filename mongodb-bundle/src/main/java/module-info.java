@@ -1,4 +1,5 @@
 /** The MongoDB backend. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.mongodb {
   requires io.stillpoint.api;
   requires io.stillpoint.support;
@@ -7,5 +8,6 @@ module io.stillpoint.mongodb {
   requires org.mongodb.driver.sync.client;
   requires org.slf4j;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
   requires static org.osgi.service.component.annotations;
 }

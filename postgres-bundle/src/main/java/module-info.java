@@ -1,4 +1,5 @@
 /** The PostgreSQL backend. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.postgres {
   requires com.zaxxer.hikari;
   requires io.stillpoint.api;
@@ -8,5 +9,6 @@ module io.stillpoint.postgres {
   requires org.slf4j;
   requires static org.apache.felix.framework;
   requires static org.checkerframework.checker.qual;
+  requires static org.jspecify;
   requires static org.osgi.service.component.annotations;
 }

@@ -1,4 +1,5 @@
 /** The SQLite backend. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.sqlite {
   requires io.stillpoint.api;
   requires io.stillpoint.support;
@@ -6,5 +7,6 @@ module io.stillpoint.sqlite {
   requires org.slf4j;
   requires org.xerial.sqlitejdbc;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
   requires static org.osgi.service.component.annotations;
 }

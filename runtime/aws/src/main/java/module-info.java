@@ -1,4 +1,5 @@
 /** The S3 backup store and the DynamoDB client of migrations. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.aws {
   requires io.stillpoint.engine;
   requires io.stillpoint.support;
@@ -16,5 +17,6 @@ module io.stillpoint.aws {
   requires software.amazon.awssdk.services.s3;
   requires software.amazon.awssdk.services.sts;
   requires software.amazon.awssdk.utils;
+  requires static org.jspecify;
   requires static org.osgi.service.component.annotations;
 }

@@ -1,4 +1,5 @@
 /** The HTTP endpoint. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.http {
   requires io.netty.buffer;
   requires io.netty.codec;
@@ -10,6 +11,7 @@ module io.stillpoint.http {
   requires io.stillpoint.support;
   requires org.slf4j;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;

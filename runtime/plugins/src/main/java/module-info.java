@@ -1,4 +1,5 @@
 /** Verifies, installs and updates backend bundles. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.plugins {
   requires io.stillpoint.engine;
   requires io.stillpoint.support;
@@ -6,6 +7,7 @@ module io.stillpoint.plugins {
   requires org.slf4j;
   requires static org.apache.felix.configadmin;
   requires static org.apache.felix.framework;
+  requires static org.jspecify;
   requires static org.osgi.annotation.bundle;
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component;

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one configured Cassandra instance. A background thread connects, retrying until it succeeds.
@@ -40,7 +41,7 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
   private final SnapshotEngine snapshots = this::rejectSnapshot;
 
   /** The latest connection, so that closing the instance can interrupt its setup. */
-  private volatile Database latest;
+  private volatile @Nullable Database latest;
 
   private CassandraInstance(Settings settings, StatusListener listener, Interceptor interceptor) {
     super(settings, listener);

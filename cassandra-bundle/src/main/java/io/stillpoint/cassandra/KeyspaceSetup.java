@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a cluster can keep the backend's guarantees, and creates the keyspace and its fixed
@@ -113,7 +114,7 @@ record KeyspaceSetup(Database database, Settings settings) {
     }
   }
 
-  private Row query(String text, Node node, Deadline deadline) {
+  private Row query(String text, @Nullable Node node, Deadline deadline) {
     return database.executeText(text, node, deadline).one();
   }
 }

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one configured MongoDB instance. A background thread connects, retrying until it succeeds,
@@ -62,10 +63,10 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
   private final SnapshotEngine snapshots = this::openSnapshot;
 
   /** The calls of the latest client, so that {@link #close} can interrupt a connection attempt. */
-  private volatile CallExecutor calls;
+  private volatile @Nullable CallExecutor calls;
 
   private volatile boolean sharded;
-  private volatile String unsupportedReason;
+  private volatile @Nullable String unsupportedReason;
   private volatile Optional<Duration> snapshotLifetime = Optional.empty();
 
   private MongoInstance(Settings settings, StatusListener listener, StepListener steps) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of one instance.
@@ -35,12 +36,12 @@ import java.util.Objects;
 public record Settings(
     String instance,
     Address address,
-    Address catalog,
+    @Nullable Address catalog,
     int connections,
     int catalogConnections,
     Duration controlPlaneDelay,
     int concurrency,
-    Path epochMark)
+    @Nullable Path epochMark)
     implements InstanceSettings {
   /** A host name, an IPv4 address, or an IPv6 address with an optional zone ID. */
   private static final SettingType<String> HOST_NAME =
@@ -164,7 +165,7 @@ public record Settings(
    * @param dataFolder the server's data folder, which holds the epoch mark; may be null
    * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
-  static Settings parse(SettingValues values, Path dataFolder) {
+  static Settings parse(SettingValues values, @Nullable Path dataFolder) {
     String instance = values.get(InstanceKeys.INSTANCE);
     Address address =
         new Address(
@@ -188,7 +189,7 @@ public record Settings(
   }
 
   /** Returns the address of the catalog database, or null if there is none. */
-  private static Address parseCatalog(SettingValues values, Address data) {
+  private static @Nullable Address parseCatalog(SettingValues values, Address data) {
     if (values.find(CATALOG_DATABASE).isEmpty()) {
       rejectCatalogKeys(values);
       return null;
@@ -232,7 +233,7 @@ public record Settings(
   }
 
   /** Returns the default settings with an epoch mark. */
-  public static Settings of(String instance, Address address, Path epochMark) {
+  public static Settings of(String instance, Address address, @Nullable Path epochMark) {
     return new Settings(
         instance,
         address,

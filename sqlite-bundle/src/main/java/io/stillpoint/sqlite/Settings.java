@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of a SQLite instance.
@@ -26,7 +27,7 @@ import java.util.Map;
  *     uses this value only to compute its permits.
  */
 public record Settings(
-    String instance, Path path, Duration controlPlaneDelay, int concurrency, int readers)
+    String instance, @Nullable Path path, Duration controlPlaneDelay, int concurrency, int readers)
     implements InstanceSettings {
   /** The keys of {@code etc/io.stillpoint.sqlite-NAME.cfg}. */
   public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
@@ -59,7 +60,7 @@ public record Settings(
    * @param dataFolder the base for a relative path; null if the server has no data folder
    * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
-  static Settings parse(SettingValues values, Path dataFolder) {
+  static Settings parse(SettingValues values, @Nullable Path dataFolder) {
     String instance = values.get(InstanceKeys.INSTANCE);
     String path = values.get(PATH);
     boolean memory = values.get(MEMORY);
@@ -78,7 +79,7 @@ public record Settings(
         values.get(READERS));
   }
 
-  private static Path resolvePath(String path, Path dataFolder) {
+  private static Path resolvePath(String path, @Nullable Path dataFolder) {
     try {
       Path file = Path.of(path);
       if (!file.isAbsolute() && dataFolder == null) {
@@ -93,7 +94,7 @@ public record Settings(
   }
 
   /** Returns the default settings for a file database. */
-  public static Settings file(String instance, Path path) {
+  public static Settings file(String instance, @Nullable Path path) {
     return new Settings(
         instance,
         path,
@@ -130,7 +131,7 @@ public record Settings(
   @Override
   public Map<String, ?> serviceProperties() {
     Map<String, Object> properties = new HashMap<>(InstanceSettings.super.serviceProperties());
-    if (!inMemory()) {
+    if (path != null) {
       properties.put(PATH_PROPERTY, path.toAbsolutePath().toString());
     }
     return properties;
@@ -138,6 +139,6 @@ public record Settings(
 
   @Override
   public String location() {
-    return inMemory() ? "memory" : path.toString();
+    return path == null ? "memory" : path.toString();
   }
 }

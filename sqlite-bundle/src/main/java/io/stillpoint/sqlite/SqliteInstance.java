@@ -20,6 +20,7 @@ import io.stillpoint.support.lifecycle.ReconnectingInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,10 +45,10 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   private final CoordinationStore coordination;
   private final Permits slots;
   private final SnapshotEngine snapshots;
-  private final OnlineCopy copies;
+  private final @Nullable OnlineCopy copies;
 
   /** Null for an in-memory database. */
-  private final DatabaseFile file;
+  private final @Nullable DatabaseFile file;
 
   private boolean failedPermanently;
 
@@ -55,12 +56,12 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   private volatile boolean rescuing;
 
   /** Why the open database failed; null while it is healthy. */
-  private volatile String failure;
+  private volatile @Nullable String failure;
 
   private SqliteInstance(Settings settings, StatusListener listener, StepListener steps) {
     super(settings, listener, BACKOFF);
     this.settings = settings;
-    file = settings.inMemory() ? null : new DatabaseFile(settings.path());
+    file = settings.path() == null ? null : new DatabaseFile(settings.path());
     slots = new Permits(settings.instance(), settings.permits(), "slot");
     storage =
         new DelegatingStorage(
@@ -106,7 +107,7 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   }
 
   @Override
-  public OnlineCopy copies() {
+  public @Nullable OnlineCopy copies() {
     return copies;
   }
 

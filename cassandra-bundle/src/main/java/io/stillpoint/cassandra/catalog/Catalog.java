@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and changes table records. A change stores the new record as pending, fences the writers
@@ -104,7 +105,7 @@ public final class Catalog {
    * Returns a table's record after completing any pending change, or null if the table does not
    * exist.
    */
-  public TableRecord find(TableId id, Deadline deadline) {
+  public @Nullable TableRecord find(TableId id, Deadline deadline) {
     TableRecord record = rows.table(id, deadline);
     return record == null || !record.pending()
         ? record
@@ -173,7 +174,7 @@ public final class Catalog {
     }
   }
 
-  private TableRecord settle(TableId id, Deadline deadline) {
+  private @Nullable TableRecord settle(TableId id, Deadline deadline) {
     Deadline takeover = Deadline.after(PROMOTION_WAIT);
     for (int retries = 0; ; retries++) {
       TableRecord record = rows.table(id, deadline);

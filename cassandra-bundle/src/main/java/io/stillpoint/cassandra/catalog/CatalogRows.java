@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and conditionally updates the catalog. It is one partition, so that a lightweight
@@ -54,8 +55,8 @@ public final class CatalogRows {
   }
 
   /** Replaces an expected value. Null stands for an absent row. */
-  record Update(RowName key, Bytes expected, Bytes value) {
-    static Update of(TableRecord old, TableRecord next) {
+  record Update(RowName key, @Nullable Bytes expected, @Nullable Bytes value) {
+    static Update of(TableRecord old, @Nullable TableRecord next) {
       return new Update(
           RowName.table(old.table().id()), old.encode(), next == null ? null : next.encode());
     }
@@ -84,7 +85,7 @@ public final class CatalogRows {
   }
 
   /** Returns a record, which may be pending, or null. */
-  TableRecord table(TableId id, Deadline deadline) {
+  @Nullable TableRecord table(TableId id, Deadline deadline) {
     return TableRecord.decode(get(RowName.table(id), deadline));
   }
 

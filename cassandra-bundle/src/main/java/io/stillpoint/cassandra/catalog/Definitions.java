@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives reads and writes a table's {@link TableRecord} at the revision that they were planned for.
@@ -41,7 +42,7 @@ public final class Definitions {
    * Returns the cached record of a revision, which may have been superseded, or null. Does not
    * block.
    */
-  public TableRecord cached(TableRevision table) {
+  public @Nullable TableRecord cached(TableRevision table) {
     Cached cached = cache.get(table.table());
     return cached != null && staleness(table, cached.record()) == null ? cached.record() : null;
   }
@@ -109,7 +110,8 @@ public final class Definitions {
    *
    * @param record null if the table does not exist
    */
-  private static CommitOutcome.Stale staleness(TableRevision expected, TableRecord record) {
+  private static CommitOutcome.@Nullable Stale staleness(
+      TableRevision expected, TableRecord record) {
     if (record != null && record.pending()) {
       return new CommitOutcome.Stale(
           expected.table(), record.table().revision(), record.table().state());

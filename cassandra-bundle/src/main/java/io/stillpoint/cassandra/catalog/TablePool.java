@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns item and index spaces to reusable CQL tables, because DDL is slow and each CQL table
@@ -37,7 +38,7 @@ public record TablePool(Database database, CatalogRows rows, int limit) {
    *     harmless
    */
   private record State(long version, long created, List<String> tables) {
-    Bytes encode() {
+    @Nullable Bytes encode() {
       return version == 0
           ? null
           : new BlobWriter()

@@ -11,6 +11,7 @@ import io.stillpoint.cassandra.layout.BlobWriter;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.Schema;
 import io.stillpoint.cassandra.layout.Space;
+import io.stillpoint.support.concurrent.Lookups;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table's row in the catalog.
@@ -104,7 +106,7 @@ public record TableRecord(
             .bytes(table.document())
             .list(
                 new TreeSet<>(placements.keySet()),
-                (space, out) -> out.number(space).text(placements.get(space)))
+                (space, out) -> out.number(space).text(Lookups.require(placements, space)))
             .number(baseId)
             .flag(pending)
             .number(dropAt)
@@ -113,7 +115,7 @@ public record TableRecord(
   }
 
   /** Decodes a record, or returns null for null. */
-  static TableRecord decode(Bytes blob) {
+  static @Nullable TableRecord decode(@Nullable Bytes blob) {
     if (blob == null) {
       return null;
     }

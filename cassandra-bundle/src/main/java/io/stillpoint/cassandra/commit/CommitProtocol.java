@@ -11,6 +11,7 @@ import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,7 @@ public final class CommitProtocol implements AutoCloseable {
     rows.putAll(
         StoredRow.readAll(
             database,
-            keys.stream().filter(key -> !rows.get(key).justPublished()).toList(),
+            keys.stream().filter(key -> !Lookups.require(rows, key).justPublished()).toList(),
             true,
             deadline));
     return rows;

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's record of its decisions.
@@ -26,7 +27,7 @@ record CommitRow(UUID server, long epoch, long version, Map<BatchId, List<RowKey
   }
 
   /** Decodes a row, or returns null for null. */
-  static CommitRow of(Row row) {
+  static @Nullable CommitRow of(Row row) {
     if (row == null) {
       return null;
     }

@@ -9,6 +9,7 @@ import io.stillpoint.cassandra.layout.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and changes the {@linkplain CommitRow commit rows}, each in its own partition. Thread-safe.
@@ -39,12 +40,12 @@ record CommitRows(Database database) {
    * Returns a row, or null, without disturbing its owner. The result can prove a commit, but not an
    * abort.
    */
-  CommitRow peek(UUID server, Deadline deadline) {
+  @Nullable CommitRow peek(UUID server, Deadline deadline) {
     return CommitRow.of(database.execute(SELECT.on(Schema.COMMITS, server), deadline).one());
   }
 
   /** Returns a row with all decisions made so far, or null if it was retired. */
-  CommitRow read(UUID server, Deadline deadline) {
+  @Nullable CommitRow read(UUID server, Deadline deadline) {
     return CommitRow.of(
         database
             .retrying(

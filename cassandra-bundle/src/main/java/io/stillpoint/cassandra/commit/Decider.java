@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns this server's commit row. One lightweight transaction is in flight at a time, and it commits
@@ -40,11 +41,14 @@ final class Decider implements AutoCloseable {
   private long version;
 
   /** Null while this server has no row. */
-  private volatile Epoch epoch;
+  private volatile @Nullable Epoch epoch;
 
   /** A request to commit a batch or, if that is null, only to write the row. */
   private record Decision(
-      BatchId batch, Bytes encoded, Deadline deadline, CompletableFuture<Boolean> committed)
+      @Nullable BatchId batch,
+      Bytes encoded,
+      Deadline deadline,
+      CompletableFuture<Boolean> committed)
       implements RequestBatcher.Request {
     @Override
     public Object groupKey() {
@@ -53,7 +57,8 @@ final class Decider implements AutoCloseable {
 
     @Override
     public Object conflictKey() {
-      return batch;
+      // Decisions without a batch only start an epoch, and one of them per group suffices.
+      return batch == null ? Decision.class : batch;
     }
 
     @Override
@@ -136,25 +141,29 @@ final class Decider implements AutoCloseable {
     return current == null || current.server.compareTo(server) > 0;
   }
 
-  private CompletableFuture<Boolean> submit(BatchId batch, Bytes encoded, Deadline deadline) {
+  private CompletableFuture<Boolean> submit(
+      @Nullable BatchId batch, Bytes encoded, Deadline deadline) {
     Decision decision = new Decision(batch, encoded, deadline, new CompletableFuture<>());
     batcher.submit(decision);
     return decision.committed();
   }
 
   private void decideGroup(List<Decision> group) {
-    Epoch current = epoch;
-    boolean usable = current != null && !current.hasEnded();
+    Epoch latest = epoch;
+    Epoch current = latest == null || latest.hasEnded() ? null : latest;
     boolean hasRoom = listed.values().stream().mapToLong(Bytes::length).sum() < MAX_LIST_BYTES;
     for (Decision decision : group) {
       BatchId batch = decision.batch();
-      if (batch != null && usable && hasRoom && current.is(batch.server(), batch.epoch())) {
+      if (batch != null
+          && current != null
+          && hasRoom
+          && current.is(batch.server(), batch.epoch())) {
         listed.put(batch, decision.encoded());
       } else if (batch != null) {
         decision.committed().complete(false);
       }
     }
-    if (!usable || !write(current, group)) {
+    if (current == null || !write(current, group)) {
       startEpoch(group);
     }
   }

@@ -12,6 +12,7 @@ import io.stillpoint.cassandra.cql.Request;
 import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.concurrent.Lookups;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -67,7 +68,7 @@ record Finisher(Database database, TablePool pool) {
       Row row = replies.next().one();
       StoredRow stored = StoredRow.of(key, row);
       if (batch.encode().equals(stored.lock())) {
-        intents.add(Intent.decode(key, Cql.blob(row, StoredRow.NEXT_COLUMN)));
+        intents.add(Intent.decode(key, Cql.requiredBlob(row, StoredRow.NEXT_COLUMN)));
         locked.put(key, stored);
       }
     }
@@ -90,7 +91,7 @@ record Finisher(Database database, TablePool pool) {
         phases
             .computeIfAbsent(write.phase(), key -> new HashMap<>())
             .computeIfAbsent(write.row().partition(), key -> new ArrayList<>())
-            .add(write.request(locked.get(intent.row()).writeTime()));
+            .add(write.request(Lookups.require(locked, intent.row()).writeTime()));
       }
     }
     for (Map<Partition, List<Request>> phase : phases.values()) {
@@ -111,7 +112,7 @@ record Finisher(Database database, TablePool pool) {
         publish(
             batch,
             refused.intents().stream()
-                .filter(intent -> refused.lock().equals(rows.get(intent.row()).lock()))
+                .filter(intent -> refused.lock().equals(Lookups.require(rows, intent.row()).lock()))
                 .toList(),
             deadline);
       }

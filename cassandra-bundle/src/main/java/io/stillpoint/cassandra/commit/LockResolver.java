@@ -38,7 +38,7 @@ record LockResolver(Database database, CommitRows commits, Finisher finisher) {
   void awaitUnlocked(StoredRow seen, Deadline deadline) {
     if (hasSameLock(seen, resolve(seen, deadline))
         && hasSameLock(seen, awaitChange(seen, UNDECIDED_WAIT, deadline))) {
-      BatchId batch = BatchId.decode(seen.lock());
+      BatchId batch = holderOf(seen);
       commits.raise(batch.server(), batch.epoch(), deadline);
       settle(seen, deadline);
     }
@@ -46,7 +46,7 @@ record LockResolver(Database database, CommitRows commits, Finisher finisher) {
 
   /** Finishes the lock's batch if it has committed, or releases the lock if it no longer can. */
   private void settle(StoredRow seen, Deadline deadline) {
-    BatchId batch = BatchId.decode(seen.lock());
+    BatchId batch = holderOf(seen);
     CommitRow owner = commits.peek(batch.server(), deadline);
     boolean epochEnded = owner == null || owner.epoch() > batch.epoch();
     if (epochEnded) {
@@ -71,6 +71,14 @@ record LockResolver(Database database, CommitRows commits, Finisher finisher) {
         return current;
       }
     }
+  }
+
+  /** Returns the batch that has locked a row. */
+  private static BatchId holderOf(StoredRow locked) {
+    if (locked.lock() == null) {
+      throw new IllegalArgumentException("the row is not locked");
+    }
+    return BatchId.decode(locked.lock());
   }
 
   private static boolean hasSameLock(StoredRow seen, StoredRow current) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Translates and classifies the driver's errors. */
 public final class CqlErrors {
@@ -37,14 +38,14 @@ public final class CqlErrors {
     return new TransientException(diagnose(cause), cause);
   }
 
-  private static boolean isLoginFailure(Throwable cause) {
+  private static boolean isLoginFailure(@Nullable Throwable cause) {
     return cause != null
         && (cause instanceof AuthenticationException
             || cause instanceof SSLException
             || isLoginFailure(cause.getCause()));
   }
 
-  private static String diagnose(Throwable cause) {
+  private static String diagnose(@Nullable Throwable cause) {
     if (cause instanceof AuthenticationException) {
       return "Cassandra rejected the login. Check user and password.";
     } else if (isLoginFailure(cause)) {

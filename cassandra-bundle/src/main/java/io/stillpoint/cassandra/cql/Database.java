@@ -16,6 +16,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes requests on one keyspace. Thread-safe.
@@ -215,7 +217,7 @@ public final class Database implements AutoCloseable {
   }
 
   /** Executes an unprepared statement on a node, or on any node if that is null. */
-  public AsyncResultSet executeText(String text, Node node, Deadline deadline) {
+  public AsyncResultSet executeText(String text, @Nullable Node node, Deadline deadline) {
     SimpleStatement statement =
         SimpleStatement.newInstance(text).setNode(node).setTimeout(driverTimeout(deadline));
     return await(track(deadline, () -> session.executeAsync(statement)), deadline);
@@ -271,7 +273,7 @@ public final class Database implements AutoCloseable {
     try {
       return future.get(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      throw CqlErrors.translate(e.getCause());
+      throw CqlErrors.translate(Failures.cause(e));
     } catch (TimeoutException e) {
       throw CqlErrors.translate(e);
     } catch (InterruptedException e) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes this server's work on each key, because concurrent lightweight transactions on one
@@ -50,7 +51,7 @@ public final class KeyedLocks<K> {
     }
   }
 
-  private static SharedLock leave(SharedLock shared) {
+  private static @Nullable SharedLock leave(SharedLock shared) {
     if (shared.lock().isHeldByCurrentThread()) {
       shared.lock().unlock();
     }

@@ -10,6 +10,7 @@ import io.stillpoint.cassandra.cql.Request;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Consecutive rows of a space that one statement can read. */
 public sealed interface RowRange {
@@ -30,7 +31,7 @@ public sealed interface RowRange {
     return StoredRow.of(
         new RowKey(
             space.partition(row.getLong(StoredRow.NEXT_COLUMN)),
-            Cql.blob(row, StoredRow.NEXT_COLUMN + 1)),
+            Cql.requiredBlob(row, StoredRow.NEXT_COLUMN + 1)),
         row);
   }
 
@@ -73,7 +74,7 @@ public sealed interface RowRange {
     private static final Cql SCAN = Cql.plain("scan", SELECT + WHERE + " LIMIT ? ALLOW FILTERING");
 
     /** Returns the tokens of a segment, or all tokens if that is null. */
-    public static Tokens of(Space space, KeyRange.Segment segment) {
+    public static Tokens of(Space space, KeyRange.@Nullable Segment segment) {
       return segment == null
           ? new Tokens(space, Space.token(0), Long.MAX_VALUE)
           : new Tokens(
@@ -128,7 +129,8 @@ public sealed interface RowRange {
    * @param from inclusive
    * @param to exclusive; null for a forward read to the end of the partition
    */
-  record Slice(Partition partition, Bytes from, Bytes to, boolean backwards) implements RowRange {
+  record Slice(Partition partition, Bytes from, @Nullable Bytes to, boolean backwards)
+      implements RowRange {
     private static final String START = SELECT + " WHERE k = ? AND space = ? AND key >= ?";
     private static final Cql REST = Cql.plain("query", START + " LIMIT ?");
     private static final Cql FORWARD = Cql.plain("query", START + " AND key < ? LIMIT ?");

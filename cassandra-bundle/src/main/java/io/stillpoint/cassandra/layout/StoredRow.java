@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A row as it was read.
@@ -22,7 +23,8 @@ import java.util.Map;
  * @param writeTime Cassandra's timestamp, in microseconds, of the lock or else of the entry
  * @param justPublished whether the last write to the row published a put or a deletion marker
  */
-public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime, boolean justPublished) {
+public record StoredRow(
+    RowKey key, @Nullable Bytes cell, @Nullable Bytes lock, long writeTime, boolean justPublished) {
   /**
    * The columns that {@link #of} expects first. Read repair copies only selected columns, so no
    * query may select the lock without the entry.
@@ -36,7 +38,7 @@ public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime, bool
       Cql.plain("read", "SELECT " + COLUMNS + " FROM %s" + RowKey.WHERE);
 
   /** Decodes a row, which is null if it does not exist. */
-  public static StoredRow of(RowKey key, Row row) {
+  public static StoredRow of(RowKey key, @Nullable Row row) {
     if (row == null) {
       return new StoredRow(key, null, null, 0, false);
     }
@@ -72,12 +74,12 @@ public record StoredRow(RowKey key, Bytes cell, Bytes lock, long writeTime, bool
   }
 
   /** Returns the published entry, or null if there is none. */
-  public Entry entry() {
+  public @Nullable Entry entry() {
     return decode(EntryKey.split(key.key()), cell);
   }
 
   /** Decodes the result of {@link #encode}, or returns null for null. */
-  public static Entry decode(EntryKey key, Bytes cell) {
+  public static @Nullable Entry decode(EntryKey key, @Nullable Bytes cell) {
     return cell == null
         ? null
         : new Entry(

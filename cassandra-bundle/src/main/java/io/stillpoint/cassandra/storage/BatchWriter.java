@@ -17,6 +17,7 @@ import io.stillpoint.cassandra.catalog.OutboxLanes;
 import io.stillpoint.cassandra.commit.CommitProtocol;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.concurrent.Lookups;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -74,9 +75,11 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
     List<Change> consumed = changes.getOrDefault(Role.CONSUMED, List.of());
     Map<RowKey, StoredRow> rows = read(tables, consumed, deadline);
     consumed.forEach(
-        delete -> intents.addConsumed(delete, rows.get(tables.row(delete)), batch.writeId()));
+        delete ->
+            intents.addConsumed(
+                delete, Lookups.require(rows, tables.row(delete)), batch.writeId()));
     Function<Change, Entry> current =
-        change -> needsEntry(change) ? rows.get(tables.row(change)).entry() : null;
+        change -> needsEntry(change) ? Lookups.require(rows, tables.row(change)).entry() : null;
     Set<RowKey> wanted =
         batch.changes().stream()
             .filter(BatchWriter::needsEntry)

@@ -1,20 +1,29 @@
 package io.stillpoint.cassandra.storage;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.cassandra.layout.StoredRow;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Merges the rows of several CQL partitions by key. */
 record MergedRows(List<RowScanner> scanners, boolean backwards) implements RowSource {
   @Override
-  public StoredRow next(int wanted) {
+  public @Nullable StoredRow next(int wanted) {
     scanners.forEach(scanner -> scanner.prefetch(wanted));
-    Comparator<RowScanner> order =
-        Comparator.comparing(scanner -> scanner.peek(wanted).key().key());
-    return scanners.stream()
-        .filter(scanner -> scanner.peek(wanted) != null)
+    record Head(RowScanner scanner, Bytes key) {}
+    List<Head> heads = new ArrayList<>();
+    for (RowScanner scanner : scanners) {
+      StoredRow row = scanner.peek(wanted);
+      if (row != null) {
+        heads.add(new Head(scanner, row.key().key()));
+      }
+    }
+    Comparator<Head> order = Comparator.comparing(Head::key);
+    return heads.stream()
         .min(backwards ? order.reversed() : order)
-        .map(scanner -> scanner.next(wanted))
+        .map(head -> head.scanner().next(wanted))
         .orElse(null);
   }
 

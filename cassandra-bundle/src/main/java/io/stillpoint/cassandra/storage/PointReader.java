@@ -9,6 +9,7 @@ import io.stillpoint.cassandra.commit.Intent;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
+import io.stillpoint.support.concurrent.Lookups;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,16 +53,19 @@ record PointReader(Database database, CommitProtocol protocol, OutboxReader outb
    */
   private boolean areUnchanged(
       List<RowKey> rows, Map<RowKey, StoredRow> before, Deadline deadline) {
-    Map<Boolean, List<RowKey>> absent =
-        rows.stream().collect(Collectors.partitioningBy(row -> before.get(row).cell() == null));
-    return absent.get(true).size() <= 1
-        && stillMatch(absent.get(true), before, deadline)
-        && stillMatch(absent.get(false), before, deadline);
+    Map<Boolean, List<RowKey>> byAbsence =
+        rows.stream()
+            .collect(Collectors.partitioningBy(row -> Lookups.require(before, row).cell() == null));
+    List<RowKey> absent = byAbsence.getOrDefault(true, List.of());
+    List<RowKey> present = byAbsence.getOrDefault(false, List.of());
+    return absent.size() <= 1
+        && stillMatch(absent, before, deadline)
+        && stillMatch(present, before, deadline);
   }
 
   private boolean stillMatch(List<RowKey> rows, Map<RowKey, StoredRow> before, Deadline deadline) {
     return protocol.read(rows, deadline).values().stream()
-        .allMatch(row -> Objects.equals(row.cell(), before.get(row.key()).cell()));
+        .allMatch(row -> Objects.equals(row.cell(), Lookups.require(before, row.key()).cell()));
   }
 
   /** Returns a mutable map with a row for every key. */
@@ -74,8 +78,11 @@ record PointReader(Database database, CommitProtocol protocol, OutboxReader outb
                 Collectors.partitioningBy(
                     key -> consistent && !Spaces.isDerived(key.space()),
                     Collectors.mapping(tables::row, Collectors.toList())));
-    Map<RowKey, StoredRow> found = protocol.read(heedsLocks.get(true), deadline);
-    found.putAll(StoredRow.readAll(database, heedsLocks.get(false), consistent, deadline));
+    Map<RowKey, StoredRow> found =
+        protocol.read(heedsLocks.getOrDefault(true, List.of()), deadline);
+    found.putAll(
+        StoredRow.readAll(
+            database, heedsLocks.getOrDefault(false, List.of()), consistent, deadline));
     keys.stream()
         .filter(key -> key.space() == Spaces.PENDING)
         .collect(
@@ -87,6 +94,6 @@ record PointReader(Database database, CommitProtocol protocol, OutboxReader outb
   }
 
   private static List<Entry> entries(List<RowKey> rows, Map<RowKey, StoredRow> found) {
-    return rows.stream().map(row -> found.get(row).entry()).toList();
+    return rows.stream().map(row -> Lookups.require(found, row).entry()).toList();
   }
 }

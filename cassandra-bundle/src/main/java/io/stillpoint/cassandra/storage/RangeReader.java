@@ -91,7 +91,8 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
       }
       if (row.cell() != null) {
         entries++;
-        bytes += Schema.isPooled(space.number()) ? EntryHeader.sizeIn(row.entry().value()) : 0;
+        Entry sized = Schema.isPooled(space.number()) ? row.entry() : null;
+        bytes += sized == null ? 0 : EntryHeader.sizeIn(sized.value());
       }
     }
     return new SpaceSize(entries, bytes);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a range in order. Cassandra limits a reply by rows, so the scanner adapts that
@@ -42,10 +43,10 @@ final class RowScanner implements RowSource {
   private int fetchRows;
 
   /** The request for the first remaining range, or null if it has not been sent. */
-  private Pending pending;
+  private @Nullable Pending pending;
 
   /** The last failure that split a range, which explains a timeout better than the timeout does. */
-  private TransientException rejection;
+  private @Nullable TransientException rejection;
 
   private RowScanner(
       Database database,
@@ -88,15 +89,15 @@ final class RowScanner implements RowSource {
   }
 
   @Override
-  public StoredRow next(int wanted) {
+  public @Nullable StoredRow next(int wanted) {
     return peek(wanted) == null ? null : fetched.remove();
   }
 
   /** Returns what {@link #next} will return. */
   StoredRow peek(int wanted) {
     while (fetched.isEmpty() && !remaining.isEmpty()) {
-      prefetch(wanted);
-      remaining.addAll(0, receive(remaining.remove(0)));
+      Pending request = pending == null ? request(wanted) : pending;
+      remaining.addAll(0, receive(remaining.remove(0), request));
     }
     return fetched.peek();
   }
@@ -104,12 +105,14 @@ final class RowScanner implements RowSource {
   /** Requests more rows if none are buffered. Does not block. */
   void prefetch(int wanted) {
     if (pending == null && fetched.isEmpty() && !remaining.isEmpty()) {
-      int limit = Math.min(wanted, fetchRows);
-      pending =
-          new Pending(
-              limit,
-              database.send(remaining.get(0).select(limit).consistent(consistent), deadline));
+      pending = request(wanted);
     }
+  }
+
+  private Pending request(int wanted) {
+    int limit = Math.min(wanted, fetchRows);
+    return new Pending(
+        limit, database.send(remaining.get(0).select(limit).consistent(consistent), deadline));
   }
 
   @Override
@@ -118,10 +121,10 @@ final class RowScanner implements RowSource {
   }
 
   /** Waits for the first rows of a range and returns what remains of it. */
-  private List<? extends RowRange> receive(RowRange range) {
-    int limit = pending.limit();
+  private List<? extends RowRange> receive(RowRange range, Pending request) {
+    int limit = request.limit();
     try {
-      AsyncResultSet reply = Database.await(pending.reply(), deadline);
+      AsyncResultSet reply = Database.await(request.reply(), deadline);
       int received = reply.remaining();
       buffer(reply);
       return received < limit && fetched.size() == received

@@ -1,6 +1,7 @@
 package io.stillpoint.cassandra.storage;
 
 import io.stillpoint.cassandra.layout.StoredRow;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies the rows of a range in order. Not thread-safe. */
 interface RowSource {
@@ -9,7 +10,7 @@ interface RowSource {
    *
    * @param wanted the number of rows that the caller may still need
    */
-  StoredRow next(int wanted);
+  @Nullable StoredRow next(int wanted);
 
   /** Returns false if the range is known to be exhausted. */
   boolean mayHaveMore();

@@ -9,6 +9,7 @@ import io.stillpoint.cassandra.catalog.Definitions;
 import io.stillpoint.cassandra.catalog.TableRecord;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.Space;
+import io.stillpoint.support.concurrent.Lookups;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ record Tables(List<TableRevision> revisions, Map<TableId, TableRecord> records) 
   }
 
   Space space(TableId table, int number) {
-    return records.get(table).space(number);
+    return Lookups.require(records, table).space(number);
   }
 
   RowKey row(ReadKey key) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The revision fence: documents in a table's own collection that each hold its current revision.
@@ -60,7 +61,7 @@ public final class Fence {
   }
 
   /** Returns whether a fence document, which is null if missing, has the record's revision. */
-  public static boolean matches(BsonDocument fence, TableRecord record) {
+  public static boolean matches(@Nullable BsonDocument fence, TableRecord record) {
     return fence != null && fence.getNumber("revision").longValue() == record.table().revision();
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves table revisions to records, and enforces the {@link Fence} on reads and writes. Records
@@ -81,8 +82,13 @@ public final class FencedTables {
             true,
             deadline,
             view -> {
-              TableRecord record = Catalog.find(view, table.table()).orElse(null);
-              CommitOutcome.Stale stale = table.fence(record == null ? null : record.table());
+              TableRecord record =
+                  Catalog.find(view, table.table())
+                      .orElseThrow(
+                          () ->
+                              new StaleTableException(
+                                  new CommitOutcome.Stale(table.table(), 0, null)));
+              CommitOutcome.Stale stale = table.fence(record.table());
               if (stale != null) {
                 throw new StaleTableException(stale);
               }
@@ -101,7 +107,7 @@ public final class FencedTables {
   }
 
   /** Returns the ID of a fence document for a reader of the given document, which may be null. */
-  public String fenceNear(TableRecord record, String id) {
+  public String fenceNear(TableRecord record, @Nullable String id) {
     return placements.of(record).readFenceNear(id);
   }
 
@@ -114,7 +120,7 @@ public final class FencedTables {
   }
 
   /** Checks a fence document that was read together with entries, and is null if missing. */
-  public void check(BsonDocument fence, TableRecord record) {
+  public void check(@Nullable BsonDocument fence, TableRecord record) {
     if (!Fence.matches(fence, record)) {
       throw invalidate(record);
     }
@@ -128,7 +134,10 @@ public final class FencedTables {
    *     document
    */
   public void update(
-      Transaction transaction, TableRecord record, String near, List<BsonDocument> statements) {
+      Transaction transaction,
+      TableRecord record,
+      @Nullable String near,
+      List<BsonDocument> statements) {
     TableId table = record.table().id();
     String stripe = refusingStripes.get(table);
     if (stripe == null) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which shards held a table's documents a moment ago. It lets a call use a fence document on the
@@ -40,20 +41,20 @@ final class Placement {
     return chunks.isEmpty() ? ANY_SHARD : shardOf(EntryDocuments.id(key.space(), key.key()));
   }
 
-  private String shardOf(String id) {
+  private String shardOf(@Nullable String id) {
     Map.Entry<Long, String> chunk =
         chunks.isEmpty() || id == null ? null : chunks.floorEntry(ShardKey.position(id));
     return chunk == null ? ANY_SHARD : chunk.getValue();
   }
 
   /** Returns the ID of a stripe, if possible on the shard of a document, which may be null. */
-  String stripeNear(String id, int sequence) {
+  String stripeNear(@Nullable String id, int sequence) {
     List<String> candidates = stripes.getOrDefault(shardOf(id), Fence.COMMON_STRIPES);
     return candidates.get(Math.floorMod(sequence, candidates.size()));
   }
 
   /** Like {@link #stripeNear}, but returns a fence document for readers. */
-  String readFenceNear(String id) {
+  String readFenceNear(@Nullable String id) {
     return readFences.getOrDefault(shardOf(id), List.of(Fence.READ_ID)).get(0);
   }
 }

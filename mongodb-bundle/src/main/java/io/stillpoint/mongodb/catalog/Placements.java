@@ -74,7 +74,7 @@ final class Placements {
     NavigableMap<Long, String> chunks = new TreeMap<>();
     BsonDocument named = document("_id", database.namespace(record.collection()));
     for (BsonDocument collection : database.findInConfig("collections", named, deadline)) {
-      BsonDocument ofCollection = document("uuid", collection.get("uuid"));
+      BsonDocument ofCollection = document("uuid", collection.getBinary("uuid"));
       for (BsonDocument chunk : database.findInConfig("chunks", ofCollection, deadline)) {
         BsonValue first = chunk.getDocument("min").get(ShardKey.FIELD);
         chunks.put(

@@ -73,9 +73,10 @@ public record Address(
   MongoClientSettings.Builder clientSettings() throws IOException {
     MongoClientSettings.Builder settings =
         MongoClientSettings.builder().applyConnectionString(new ConnectionString(uri));
-    if (!user.isEmpty()) {
+    String secret = password.resolve();
+    if (secret != null) {
       settings.credential(
-          MongoCredential.createCredential(user, authDatabase, password.resolve().toCharArray()));
+          MongoCredential.createCredential(user, authDatabase, secret.toCharArray()));
     }
     if (!tlsRootCertificate.isEmpty()) {
       SSLContext context = TrustedRoots.context(tlsRootCertificate);

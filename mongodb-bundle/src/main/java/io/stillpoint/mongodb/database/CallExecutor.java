@@ -3,6 +3,7 @@ package io.stillpoint.mongodb.database;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Threads;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -13,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs driver calls on worker threads, and fails them at their deadline or on abort. The driver
@@ -31,7 +33,7 @@ public final class CallExecutor implements Executor, AutoCloseable {
   private final Set<Call<?>> inFlight = ConcurrentHashMap.newKeySet();
   private final ExecutorService workers;
   private final ScheduledExecutorService timer;
-  private volatile TransientException aborted;
+  private volatile @Nullable TransientException aborted;
 
   CallExecutor(String instance) {
     this.instance = instance;
@@ -65,7 +67,7 @@ public final class CallExecutor implements Executor, AutoCloseable {
     try {
       execute(() -> perform(call, work));
     } catch (RejectedExecutionException e) {
-      call.fail(aborted);
+      call.fail(Objects.requireNonNullElseGet(aborted, () -> unavailable("it is stopping")));
     }
     return call;
   }
@@ -102,8 +104,13 @@ public final class CallExecutor implements Executor, AutoCloseable {
 
   /** Fails all current and future calls. Does not block. */
   public void abort(String reason) {
-    aborted = new TransientException("Instance '" + instance + "' is unavailable: " + reason);
-    inFlight.forEach(call -> call.fail(aborted));
+    TransientException failure = unavailable(reason);
+    aborted = failure;
+    inFlight.forEach(call -> call.fail(failure));
+  }
+
+  private TransientException unavailable(String reason) {
+    return new TransientException("Instance '" + instance + "' is unavailable: " + reason);
   }
 
   @Override

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for one database of a replica set or sharded cluster. Every command goes to the primary
@@ -134,7 +135,7 @@ public final class Database implements AutoCloseable {
   }
 
   /** Runs a command on the {@code admin} database. The session may be null. */
-  BsonDocument runAdmin(ClientSession session, BsonDocument command, Deadline deadline) {
+  BsonDocument runAdmin(@Nullable ClientSession session, BsonDocument command, Deadline deadline) {
     return send(admin, session, command, deadline);
   }
 
@@ -194,11 +195,14 @@ public final class Database implements AutoCloseable {
             true,
             "new",
             true);
-    return write(command, deadline).getDocument("value").get("value");
+    return Documents.field(write(command, deadline).getDocument("value"), "value");
   }
 
   private BsonDocument send(
-      MongoDatabase target, ClientSession session, BsonDocument command, Deadline deadline) {
+      MongoDatabase target,
+      @Nullable ClientSession session,
+      BsonDocument command,
+      Deadline deadline) {
     steps.beforeCommand(command);
     MongoDatabase bounded = withDeadline(target, deadline);
     BsonDocument reply =

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a database is usable, explains why it is not, and performs periodic housekeeping.
@@ -192,7 +193,7 @@ public final class DatabaseMonitor {
   }
 
   /** Explains a failure of {@link #initialize} or {@link #poll} in one line, without secrets. */
-  public String explain(StorageException failure) {
+  public @Nullable String explain(StorageException failure) {
     if (isAccessDenied(failure)) {
       return "Access to "
           + address.location()

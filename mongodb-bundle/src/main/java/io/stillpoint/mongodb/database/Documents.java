@@ -7,6 +7,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
@@ -46,5 +47,18 @@ public final class Documents {
   /** Returns a document's {@code _id}, which must be a string. */
   public static String id(BsonDocument document) {
     return document.getString("_id").getValue();
+  }
+
+  /**
+   * Returns a field of any type.
+   *
+   * @throws BsonInvalidOperationException if it is absent, as the typed getters of a document do
+   */
+  public static BsonValue field(BsonDocument document, String name) {
+    BsonValue value = document.get(name);
+    if (value == null) {
+      throw new BsonInvalidOperationException("Document does not contain key " + name);
+    }
+    return value;
   }
 }

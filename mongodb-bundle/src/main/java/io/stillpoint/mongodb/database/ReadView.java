@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads at one cluster time, which the first read chooses. A view holds nothing on the server and
@@ -21,8 +22,8 @@ public final class ReadView implements DocumentReader {
   private final Database database;
   private final Deadline deadline;
   private boolean needsShardBarriers;
-  private BsonTimestamp earliest;
-  private BsonTimestamp time;
+  private @Nullable BsonTimestamp earliest;
+  private @Nullable BsonTimestamp time;
 
   /**
    * Creates a view.
@@ -30,7 +31,11 @@ public final class ReadView implements DocumentReader {
    * @param earliest a lower bound for the time that the server chooses, or null
    * @param time the cluster time, or null to let the server choose
    */
-  ReadView(Database database, BsonTimestamp earliest, BsonTimestamp time, Deadline deadline) {
+  ReadView(
+      Database database,
+      @Nullable BsonTimestamp earliest,
+      @Nullable BsonTimestamp time,
+      Deadline deadline) {
     this.database = database;
     this.earliest = earliest;
     this.time = time;
@@ -49,8 +54,11 @@ public final class ReadView implements DocumentReader {
     return view;
   }
 
-  /** Returns the cluster time, or null before the first read. */
-  public BsonTimestamp time() {
+  /** Returns the cluster time that the first read of a consistent view has fixed. */
+  public BsonTimestamp fixedTime() {
+    if (time == null) {
+      throw new IllegalStateException("the view has not read anything yet");
+    }
     return time;
   }
 
@@ -101,7 +109,7 @@ public final class ReadView implements DocumentReader {
   }
 
   private QueryResult fetch(ClientSession session, BsonDocument command) {
-    BsonValue collection = command.get("find");
+    BsonValue collection = command.getString("find");
     boolean merged = !ShardKey.routeQuery(command) && command.containsKey("limit");
     if (merged) {
       // Each shard sends whole batches, so with one batch the work would grow with their number.

@@ -4,13 +4,14 @@ import com.mongodb.connection.ServerDescription;
 import com.mongodb.event.ServerDescriptionChangedEvent;
 import com.mongodb.event.ServerListener;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the replica set that a host last named. The driver discards a host of another replica
  * set, and keeps describing it as one that has not responded. Thread-safe.
  */
 final class ReplicaSetNames implements ServerListener {
-  private volatile ServerDescription last;
+  private volatile @Nullable ServerDescription last;
 
   @Override
   public void serverDescriptionChanged(ServerDescriptionChangedEvent event) {

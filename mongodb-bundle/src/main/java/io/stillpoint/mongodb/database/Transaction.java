@@ -15,6 +15,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at a multi-document transaction. It has snapshot isolation: it conflicts with another
@@ -36,7 +37,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
   private int commitAttempts;
 
   /** Tells another router which shard knows the outcome. Null on a replica set. */
-  private BsonValue recoveryToken;
+  private @Nullable BsonValue recoveryToken;
 
   Transaction(Database database, ClientSession session, Deadline deadline) {
     this.database = database;
@@ -81,7 +82,13 @@ public final class Transaction implements DocumentReader, AutoCloseable {
 
   /** Returns a statement for {@link #update} that inserts or replaces a document. */
   public static BsonDocument upsert(BsonDocument replacement) {
-    return document("q", document("_id", replacement.get("_id")), "u", replacement, "upsert", true);
+    return document(
+        "q",
+        document("_id", Documents.field(replacement, "_id")),
+        "u",
+        replacement,
+        "upsert",
+        true);
   }
 
   /** Deletes the existing documents among the given IDs. */

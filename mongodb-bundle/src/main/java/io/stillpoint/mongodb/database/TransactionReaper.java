@@ -53,7 +53,8 @@ final class TransactionReaper {
             null,
             document(
                 "killSessions",
-                List.of(document("id", transaction.getDocument("_id").get("session")))),
+                List.of(
+                    document("id", Documents.field(transaction.getDocument("_id"), "session")))),
             deadline);
       } else {
         stillIdle.put(transaction, due);

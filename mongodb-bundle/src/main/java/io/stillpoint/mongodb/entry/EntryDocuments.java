@@ -87,9 +87,6 @@ public final class EntryDocuments {
    * @throws InternalException if the document is malformed
    */
   public static Entry decode(String collection, BsonDocument stored, Fetch fetch) {
-    if (stored == null) {
-      return null;
-    }
     try {
       EntryKey key =
           EntryKey.split(Bytes.wrap(HEX.parseHex(Documents.id(stored).substring(SPACE_DIGITS))));

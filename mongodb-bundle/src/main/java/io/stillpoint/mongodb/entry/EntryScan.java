@@ -120,7 +120,7 @@ public final class EntryScan {
     if (fetch != Fetch.VALUES) {
       command.put("projection", document(EntryDocuments.VERSION, 1));
     }
-    if (indexed) {
+    if (indexed && range.segment() != null) {
       SegmentIndex.use(command, range.segment());
     }
     return command;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a table at one cluster time (MONGO-1). Between fetches it holds only its permit: no
@@ -41,7 +42,7 @@ final class MongoSnapshot extends PagedSnapshot {
   private final int pageEntries;
   private final Consumer<MongoSnapshot> release;
   private final AtomicReference<String> endReason = new AtomicReference<>();
-  private volatile Call<?> fetch;
+  private volatile @Nullable Call<?> fetch;
 
   /** Creates a snapshot that calls the idempotent {@code release} when it ends. */
   MongoSnapshot(
@@ -136,7 +137,7 @@ final class MongoSnapshot extends PagedSnapshot {
   }
 
   @Override
-  protected String endReason() {
+  protected @Nullable String endReason() {
     return endReason.get();
   }
 

@@ -21,6 +21,7 @@ import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.Nullable;
 
 /** Opens table snapshots on one open {@link Database}. Thread-safe. */
 public final class MongoSnapshots implements SnapshotEngine {
@@ -30,7 +31,7 @@ public final class MongoSnapshots implements SnapshotEngine {
   private final Permits permits;
   private final StepListener steps;
   private final Set<MongoSnapshot> open = ConcurrentHashMap.newKeySet();
-  private volatile String abortReason;
+  private volatile @Nullable String abortReason;
 
   public MongoSnapshots(Database database, Permits permits, StepListener steps) {
     this.database = database;
@@ -98,7 +99,7 @@ public final class MongoSnapshots implements SnapshotEngine {
       if (!Fence.holds(view, record)) {
         throw new TransientException(Fence.describeMismatch(record));
       }
-      return new Definition(record, view.time());
+      return new Definition(record, view.fixedTime());
     } catch (MongoException e) {
       throw MongoSnapshot.explainExpiry(name, e);
     }

@@ -16,6 +16,8 @@ import io.stillpoint.mongodb.catalog.StaleTableException;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
+import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,10 +78,10 @@ final class GroupCommitter {
 
   private static CommitOutcome toOutcome(Throwable failure) {
     if (failure instanceof TransientException) {
-      return new CommitOutcome.Transient(failure.getMessage());
+      return new CommitOutcome.Transient(Failures.message(failure));
     }
     if (failure instanceof OutcomeUnknownException) {
-      return new CommitOutcome.Unknown(failure.getMessage());
+      return new CommitOutcome.Unknown(Failures.message(failure));
     }
     throw new CompletionException(failure);
   }
@@ -141,11 +143,13 @@ final class GroupCommitter {
   }
 
   private static CommitOutcome evaluate(Batch batch, Map<TableId, WriteSet> writeSets) {
-    CommitOutcome outcome = batch.evaluate(change -> writeSets.get(change.table()).current(change));
+    CommitOutcome outcome =
+        batch.evaluate(change -> Lookups.require(writeSets, change.table()).current(change));
     if (outcome instanceof CommitOutcome.Applied) {
       batch
           .changes()
-          .forEach(change -> writeSets.get(change.table()).apply(change, batch.writeId()));
+          .forEach(
+              change -> Lookups.require(writeSets, change.table()).apply(change, batch.writeId()));
     }
     return outcome;
   }

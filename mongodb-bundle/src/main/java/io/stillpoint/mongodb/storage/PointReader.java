@@ -15,6 +15,7 @@ import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.ReadView;
 import io.stillpoint.mongodb.entry.EntryDocuments;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Groups concurrent reads by key into one query per table, and keeps the reads of different shards
@@ -51,12 +53,12 @@ final class PointReader {
 
   /** The documents fetched from one table. */
   private record Fetched(TableRecord record, Map<String, BsonDocument> documents) {
-    Entry entry(ReadKey key) {
+    @Nullable Entry entry(ReadKey key) {
       record.requireSpace(key.space());
-      return EntryDocuments.decode(
-          record.collection(),
-          documents.get(EntryDocuments.id(key.space(), key.key())),
-          Fetch.VALUES);
+      BsonDocument stored = documents.get(EntryDocuments.id(key.space(), key.key()));
+      return stored == null
+          ? null
+          : EntryDocuments.decode(record.collection(), stored, Fetch.VALUES);
     }
   }
 
@@ -97,7 +99,9 @@ final class PointReader {
       try {
         read.call()
             .complete(
-                read.keys().stream().map(key -> fetched.get(key.table()).entry(key)).toList());
+                read.keys().stream()
+                    .map(key -> Lookups.require(fetched, key.table()).entry(key))
+                    .toList());
       } catch (InternalException e) {
         read.fail(e);
       }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads pages of key ranges. Thread-safe. Use it on worker threads. */
 final class RangeReader {
@@ -46,7 +47,7 @@ final class RangeReader {
   }
 
   /** Reads a page of a segment through its index. Returns null unless that is complete. */
-  Page readIndexed(RangeRequest request, Deadline deadline) {
+  @Nullable Page readIndexed(RangeRequest request, Deadline deadline) {
     try {
       return read(request, true, deadline);
     } catch (MongoException e) {

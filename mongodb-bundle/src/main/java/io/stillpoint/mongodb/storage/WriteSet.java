@@ -22,6 +22,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of one table that a group of batches reads and changes within one transaction.
@@ -64,15 +65,19 @@ final class WriteSet {
    * Returns the entry that a change sees, or null if it is absent or the change does not depend on
    * it.
    */
-  Entry current(Change change) {
+  @Nullable Entry current(Change change) {
     record.requireSpace(change.space());
     if (!readsEntry(change)) {
       return null;
     }
     String id = ids.get(change);
-    return changed.containsKey(id)
-        ? changed.get(id)
-        : EntryDocuments.decode(record.collection(), stored.get(id), Fetch.VALUES);
+    if (changed.containsKey(id)) {
+      return changed.get(id);
+    }
+    BsonDocument document = stored.get(id);
+    return document == null
+        ? null
+        : EntryDocuments.decode(record.collection(), document, Fetch.VALUES);
   }
 
   /** Applies a change in memory, so that later batches of the group see it. */
@@ -80,9 +85,7 @@ final class WriteSet {
     if (change.kind() != Change.Kind.CHECK) {
       changed.put(
           ids.get(change),
-          change.kind() == Change.Kind.PUT
-              ? new Entry(change.key(), writeId, change.value())
-              : null);
+          change.value() == null ? null : new Entry(change.key(), writeId, change.value()));
     }
   }
 

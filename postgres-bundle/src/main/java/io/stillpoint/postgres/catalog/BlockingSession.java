@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Another session's lock on a relation, which can block a drop or a definition change.
@@ -22,7 +23,12 @@ import java.util.Optional;
  *     the process type, in which case the lock mode decides.
  */
 record BlockingSession(
-    String relation, int pid, String application, String mode, Instant since, boolean yields) {
+    String relation,
+    int pid,
+    String application,
+    String mode,
+    @Nullable Instant since,
+    boolean yields) {
   /** Selects other sessions' granted locks on the named relations and their TOAST relations. */
   private static final String LOCKS =
       " FROM pg_locks l JOIN pg_class c ON l.relation IN (c.oid, c.reltoastrelid)"

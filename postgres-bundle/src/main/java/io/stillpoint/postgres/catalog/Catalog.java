@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the bookkeeping rows of tables, within the caller's transaction: {@code tables}
@@ -32,7 +33,7 @@ final class Catalog {
    *
    * @param lock whether to lock the row until the transaction ends
    */
-  static StoredTable find(Session session, TableId id, boolean lock) throws SQLException {
+  static @Nullable StoredTable find(Session session, TableId id, boolean lock) throws SQLException {
     String sql = SELECT + " AND id = ?" + (lock ? " FOR UPDATE" : "");
     return session.find(sql, Catalog::table, id.value()).orElse(null);
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the catalog database's steps of creating and deleting a table in the {@link
@@ -32,7 +33,7 @@ final class CatalogSteps {
    * @param alreadyExists whether the table is complete
    * @param transactionId the {@code xmin} of the row if this call inserted it, otherwise null
    */
-  record Creation(StoredTable table, boolean alreadyExists, String transactionId) {
+  record Creation(StoredTable table, boolean alreadyExists, @Nullable String transactionId) {
     private static Creation existing(StoredTable table) {
       return new Creation(table, true, null);
     }
@@ -79,7 +80,8 @@ final class CatalogSteps {
    * update changes the row's {@code xmin}, which tells the original caller that the creation was
    * resumed.
    */
-  private static StoredTable resumeCreation(Session session, TableId id) throws SQLException {
+  private static @Nullable StoredTable resumeCreation(Session session, TableId id)
+      throws SQLException {
     String sql =
         "UPDATE tables SET state = state WHERE id = ? AND state = ?"
             + " RETURNING id, account, name, revision, 'LIVE', spaces, document";

@@ -2,6 +2,7 @@ package io.stillpoint.postgres.catalog;
 
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open databases of an instance. A caller that needs a connection to each must borrow the
@@ -20,7 +21,7 @@ public record Databases(Database catalog, Database data, Runnable beforeDrop) {
   }
 
   /** Runs {@link Database#checkOutage} on each database. Returns the first outage, or null. */
-  public DatabaseException checkOutage() {
+  public @Nullable DatabaseException checkOutage() {
     DatabaseException outage = data.checkOutage();
     return outage != null || isShared() ? outage : catalog.checkOutage();
   }
@@ -28,7 +29,7 @@ public record Databases(Database catalog, Database data, Runnable beforeDrop) {
   /**
    * Returns a status message if either database has a {@link Database#recentWriteFailure}, or null.
    */
-  public String recentWriteFailure() {
+  public @Nullable String recentWriteFailure() {
     String remedy = data.recentWriteFailure();
     if (remedy == null) {
       remedy = catalog.recentWriteFailure();

@@ -13,10 +13,12 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.WriteOutcome;
+import io.stillpoint.support.concurrent.Failures;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes table definitions in the {@link SeparateLayout}, in three commits: record a {@link
@@ -42,7 +44,10 @@ final class DefinitionChanges {
    * @param rollbackReason why the change was permanently rolled back, or null
    * @param pendingReason why the change is still pending with an unknown outcome, or null
    */
-  record Resolution(StoredTable table, String rollbackReason, String pendingReason) {
+  record Resolution(
+      @Nullable StoredTable table,
+      @Nullable String rollbackReason,
+      @Nullable String pendingReason) {
     /** Returns whether the change was applied or there was none. */
     boolean isDone() {
       return rollbackReason == null && pendingReason == null;
@@ -83,7 +88,7 @@ final class DefinitionChanges {
    * Checks that the table has the requested definition. Another server may have completed the
    * change and then altered or deleted the table.
    */
-  private static StoredTable requireCurrent(StoredTable current, StoredTable altered) {
+  private static StoredTable requireCurrent(@Nullable StoredTable current, StoredTable altered) {
     if (current == null) {
       throw new TableNotFoundException("table " + altered.name() + " has been deleted");
     }
@@ -142,7 +147,7 @@ final class DefinitionChanges {
       throws SQLException {
     StoredTable row = Catalog.find(session, id, true);
     PendingDefinition pending = row == null ? null : PendingDefinition.find(session, id);
-    if (pending == null) {
+    if (row == null || pending == null) {
       return new Resolution(row, null, null);
     }
     StoredTable altered = pending.applyTo(row);
@@ -153,7 +158,7 @@ final class DefinitionChanges {
       try {
         catalog.write(own -> PendingDefinition.touch(own, id), deadline);
       } catch (StorageException e) {
-        return new Resolution(row, null, e.getMessage());
+        return new Resolution(row, null, Failures.message(e));
       }
     }
     WriteOutcome<Void> outcome = data.submit(s -> DataSteps.alter(s, row, altered), deadline);

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a table's definition consistent with its data while a snapshot opens (PG-2).
@@ -19,12 +20,12 @@ public final class DefinitionLock implements AutoCloseable {
   private final String name;
 
   /** The catalog connection; null in the shared layout and after closing. */
-  private PinnedConnection connection;
+  private @Nullable PinnedConnection connection;
 
-  private StoredTable row;
-  private PendingDefinition pending;
+  private @Nullable StoredTable row;
+  private @Nullable PendingDefinition pending;
 
-  private DefinitionLock(String account, String name, PinnedConnection connection) {
+  private DefinitionLock(String account, String name, @Nullable PinnedConnection connection) {
     this.account = account;
     this.name = name;
     this.connection = connection;
@@ -46,8 +47,7 @@ public final class DefinitionLock implements AutoCloseable {
    * Locks the row, then reads in new statements. A single statement that waited for the lock could
    * combine the new row with an outdated pending definition.
    */
-  private void lockAndRead() throws SQLException {
-    Session session = connection.session();
+  private void lockAndRead(Session session) throws SQLException {
     session.begin();
     String sql =
         "SELECT id FROM tables WHERE account = ? AND name = ? AND state <> '"
@@ -68,13 +68,14 @@ public final class DefinitionLock implements AutoCloseable {
    *     separate layout, and afterward in the shared layout
    * @return the table, or null if it does not exist
    */
-  public PinnedTable pin(Session session, Runnable afterDefinitionRead) throws SQLException {
+  public @Nullable PinnedTable pin(Session session, Runnable afterDefinitionRead)
+      throws SQLException {
     if (connection == null) {
       PinnedTable pinned = PinnedTable.find(session, account, name);
       afterDefinitionRead.run();
       return pinned;
     }
-    lockAndRead();
+    lockAndRead(connection.session());
     afterDefinitionRead.run();
     return row == null ? null : PinnedTable.find(session, row, pending);
   }

@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.database.Session;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The revision fence of a table: a row that every read and write joins to verify that the caller's
@@ -20,7 +21,7 @@ import java.sql.SQLException;
  * @param revision the current revision, or 0 if the table does not exist
  * @param state the current state, or null if the table does not exist
  */
-public record Fence(TableId table, long revision, TableState state) {
+public record Fence(TableId table, long revision, @Nullable TableState state) {
 
   /** The columns that {@link #of} reads. The statement must use the alias {@code f}. */
   public static final String COLUMNS = "f.revision, f.state";

@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A definition change that is recorded in the catalog database but not yet applied to the table's
@@ -30,7 +31,7 @@ record PendingDefinition(long revision, Set<Integer> spaces, Bytes document, Str
   }
 
   /** Returns the table's pending definition, or null if it has none. */
-  static PendingDefinition find(Session session, TableId table) throws SQLException {
+  static @Nullable PendingDefinition find(Session session, TableId table) throws SQLException {
     String sql = "SELECT revision, spaces, document, xmin::text FROM pending WHERE table_id = ?";
     return session.find(sql, PendingDefinition::read, table.value()).orElse(null);
   }

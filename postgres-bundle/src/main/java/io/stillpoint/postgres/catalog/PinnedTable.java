@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table's definition at the point in time of a snapshot transaction.
@@ -20,7 +21,8 @@ public record PinnedTable(StoredTable table, String marker) {
    * Reads a table in the shared layout, or returns null if it does not exist. This must be the
    * transaction's first query, which fixes its point in time.
    */
-  public static PinnedTable find(Session session, String account, String name) throws SQLException {
+  public static @Nullable PinnedTable find(Session session, String account, String name)
+      throws SQLException {
     String sql =
         "SELECT "
             + Catalog.COLUMNS
@@ -41,8 +43,8 @@ public record PinnedTable(StoredTable table, String marker) {
    * @param pending the pending definition, or null
    * @return the table, or null if the data database does not have it
    */
-  static PinnedTable find(Session session, StoredTable row, PendingDefinition pending)
-      throws SQLException {
+  static @Nullable PinnedTable find(
+      Session session, StoredTable row, @Nullable PendingDefinition pending) throws SQLException {
     try (PreparedStatement select =
         session.prepare(
             "SELECT "
@@ -57,8 +59,9 @@ public record PinnedTable(StoredTable table, String marker) {
         if (fence.state() == null) {
           return null;
         }
-        boolean changed = pending != null && fence.revision() >= pending.revision();
-        return new PinnedTable(changed ? pending.applyTo(row) : row, rows.getString(3));
+        StoredTable current =
+            pending != null && fence.revision() >= pending.revision() ? pending.applyTo(row) : row;
+        return new PinnedTable(current, rows.getString(3));
       }
     }
   }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locates a space in PostgreSQL. The items and each index have their own relation (an SQL table). A
@@ -54,7 +55,7 @@ public record Relation(String name, int prefix) implements Comparable<Relation> 
   }
 
   /** Parses the table ID from a relation name. Returns null if the name has another form. */
-  static TableId table(String name) {
+  static @Nullable TableId table(String name) {
     Matcher parts = NAME.matcher(name);
     if (!parts.matches()) {
       return null;
@@ -126,7 +127,7 @@ public record Relation(String name, int prefix) implements Comparable<Relation> 
    * Returns the exclusive upper bound of the space's stored keys, or null if the space has its own
    * relation.
    */
-  public byte[] endKey() {
+  public byte @Nullable [] endKey() {
     return prefix == NO_PREFIX ? null : new byte[] {(byte) (prefix + 1)};
   }
 

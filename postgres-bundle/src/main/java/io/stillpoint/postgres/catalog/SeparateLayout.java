@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,7 +128,10 @@ final class SeparateLayout implements Layout {
     while (true) {
       // Read the pending definition first. If there is none, the row read afterward is current.
       PendingDefinition pending = pending(id, deadline);
-      StoredTable row = catalog.read(session -> Catalog.find(session, id, false), deadline);
+      StoredTable row =
+          catalog
+              .read(session -> Optional.ofNullable(Catalog.find(session, id, false)), deadline)
+              .orElse(null);
       if (pending == null || row == null || !pending.isNewerThan(row)) {
         return Optional.ofNullable(row);
       }
@@ -142,8 +146,10 @@ final class SeparateLayout implements Layout {
     }
   }
 
-  private PendingDefinition pending(TableId id, Deadline deadline) {
-    return catalog.read(session -> PendingDefinition.find(session, id), deadline);
+  private @Nullable PendingDefinition pending(TableId id, Deadline deadline) {
+    return catalog
+        .read(session -> Optional.ofNullable(PendingDefinition.find(session, id)), deadline)
+        .orElse(null);
   }
 
   @Override
@@ -222,15 +228,12 @@ final class SeparateLayout implements Layout {
       return DropAttempt.NOT_READY;
     }
     StoredTable table = resolution.table();
-    boolean deleting = table != null && table.state() == TableState.DELETING;
+    if (table == null || table.state() != TableState.DELETING) {
+      return data.write(session -> PendingDrops.drop(session, id), deadline);
+    }
     DropAttempt attempt =
-        data.write(
-            session ->
-                deleting
-                    ? DataSteps.resumeDelete(session, table, beforeDrop)
-                    : PendingDrops.drop(session, id),
-            deadline);
-    if (deleting && attempt.isComplete()) {
+        data.write(session -> DataSteps.resumeDelete(session, table, beforeDrop), deadline);
+    if (attempt.isComplete()) {
       catalog.write(session -> CatalogSteps.endDeletion(session, table), deadline);
     }
     return attempt;

@@ -35,8 +35,8 @@ final class SharedLayout implements Layout {
 
   @Override
   public Optional<StoredTable> describe(TableId table, Deadline deadline) {
-    return Optional.ofNullable(
-        database.read(session -> Catalog.find(session, table, false), deadline));
+    return database.read(
+        session -> Optional.ofNullable(Catalog.find(session, table, false)), deadline);
   }
 
   @Override
@@ -57,9 +57,9 @@ final class SharedLayout implements Layout {
 
   @Override
   public Optional<StoredTable> delete(TableRevision table, long delayMillis, Deadline deadline) {
-    return Optional.ofNullable(
-        database.write(
-            session -> TableDdl.delete(session, table, delayMillis, beforeDrop), deadline));
+    return database.write(
+        session -> Optional.ofNullable(TableDdl.delete(session, table, delayMillis, beforeDrop)),
+        deadline);
   }
 
   @Override

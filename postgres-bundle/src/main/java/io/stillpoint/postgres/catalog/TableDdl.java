@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, alters and deletes tables and their relations within the caller's transaction. The lock
@@ -149,7 +150,7 @@ final class TableDdl {
    * @param beforeDrop see {@link #dropOrDefer}
    * @return the DELETING table, or null if the deletion is complete
    */
-  static StoredTable delete(
+  static @Nullable StoredTable delete(
       Session session, TableRevision expected, long delayMillis, Runnable beforeDrop)
       throws SQLException {
     TableId id = expected.table();

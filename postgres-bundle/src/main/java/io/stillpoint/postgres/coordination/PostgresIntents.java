@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores intents (COORD-3). A unique key makes {@code begin} idempotent, and a partial unique index
@@ -40,7 +41,10 @@ final class PostgresIntents implements Intents {
       String key, String scope, String kind, Bytes payload, Deadline deadline) {
     while (true) {
       Database catalog = database.get();
-      BeginResult outcome = catalog.write(s -> begin(s, key, scope, kind, payload), deadline);
+      BeginResult outcome =
+          catalog
+              .write(s -> Optional.ofNullable(begin(s, key, scope, kind, payload)), deadline)
+              .orElse(null);
       if (outcome != null) {
         if (outcome instanceof BeginResult.Created) {
           // Notify the other servers, which must complete the intent if this server crashes.
@@ -52,7 +56,7 @@ final class PostgresIntents implements Intents {
     }
   }
 
-  private static BeginResult begin(
+  private static @Nullable BeginResult begin(
       Session session, String key, String scope, String kind, Bytes payload) throws SQLException {
     Optional<Intent> existing = IntentSql.find(session, key);
     if (existing.isPresent()) {

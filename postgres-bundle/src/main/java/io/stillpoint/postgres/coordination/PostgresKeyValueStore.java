@@ -99,7 +99,7 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
               RevisionSql.appendToLedger(session, collection, key, Action.DELETE, PURGE);
               int rows = session.update(DELETE, collection, key, expectedRevision);
               requireWritten(session, rows, collection, key);
-              return null;
+              return rows;
             },
             deadline);
   }

@@ -4,6 +4,7 @@ import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The location and login settings of a database.
@@ -31,7 +32,7 @@ public record Address(
    * Reads the password, or returns null if none is configured. An unreadable secret is a login
    * failure.
    */
-  public String resolvePassword() throws SQLException {
+  public @Nullable String resolvePassword() throws SQLException {
     try {
       return password.resolve();
     } catch (IOException e) {

@@ -13,6 +13,7 @@ import java.util.Properties;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLSocket;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.core.PGStream;
 import org.postgresql.core.QueryExecutorBase;
@@ -87,7 +88,7 @@ final class ConnectionFactory implements DataSource {
   private final String application;
 
   /** The identity of the database that this server joined, or null before it has joined. */
-  private volatile String identity;
+  private volatile @Nullable String identity;
 
   ConnectionFactory(String instance, Address address) {
     this.address = address;
@@ -225,7 +226,7 @@ final class ConnectionFactory implements DataSource {
   }
 
   @Override
-  public PrintWriter getLogWriter() {
+  public @Nullable PrintWriter getLogWriter() {
     return null;
   }
 

@@ -11,6 +11,7 @@ import java.sql.SQLTransientConnectionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.PgConnection;
 
 /**
@@ -32,7 +33,7 @@ final class ConnectionLeases implements AutoCloseable {
   private final HikariDataSource pool;
   private final Semaphore free;
   private final CallWatchdog watchdog;
-  private volatile String abortReason;
+  private volatile @Nullable String abortReason;
 
   ConnectionLeases(String instance, HikariDataSource pool, int connections) {
     this.instance = instance;

@@ -8,11 +8,13 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.coordination.EpochMark;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs reads and transactions on one database through a connection pool, with deadlines and
@@ -60,10 +62,10 @@ public final class Database implements AutoCloseable {
   private final MembershipLock membership;
 
   /** The latest write failure that needs a database administrator, or null. */
-  private volatile WriteFailure recentWriteFailure;
+  private volatile @Nullable WriteFailure recentWriteFailure;
 
   /** The result of the latest health check: null if the database was available. */
-  private DatabaseException outage;
+  private @Nullable DatabaseException outage;
 
   private Database(
       String instance, HikariDataSource pool, int connections, MembershipLock membership) {
@@ -80,7 +82,8 @@ public final class Database implements AutoCloseable {
    *     tokens issued before a restore may remain valid.
    * @throws DatabaseException if the database is unreachable or unusable
    */
-  public static Database open(String instance, Address address, int connections, EpochMark mark)
+  public static Database open(
+      String instance, Address address, int connections, @Nullable EpochMark mark)
       throws DatabaseException {
     ConnectionFactory factory = new ConnectionFactory(instance, address);
     SessionPooling.require(factory, address);
@@ -176,7 +179,7 @@ public final class Database implements AutoCloseable {
         session.begin();
         return complete(session, work);
       } catch (TransientException e) {
-        return new WriteOutcome.NotApplied<>(e.getMessage());
+        return new WriteOutcome.NotApplied<>(Failures.message(e));
       } catch (SQLException e) {
         if (!shouldRetry(e, attempt, deadline)) {
           return notApplied(e);
@@ -242,7 +245,7 @@ public final class Database implements AutoCloseable {
       try {
         taken = leases.acquire(deadline);
       } catch (TransientException e) {
-        return new WriteOutcome.NotApplied<>(e.getMessage());
+        return new WriteOutcome.NotApplied<>(Failures.message(e));
       } catch (SQLException e) {
         return notApplied(e);
       }
@@ -379,7 +382,7 @@ public final class Database implements AutoCloseable {
    * Returns the cause and remedy of a write failure within the last minute that needs a database
    * administrator, such as a full disk. Returns null if there was none.
    */
-  public String recentWriteFailure() {
+  public @Nullable String recentWriteFailure() {
     WriteFailure last = recentWriteFailure;
     return last == null || System.nanoTime() - last.nanos() > FAILURE_REPORT_NANOS
         ? null
@@ -398,7 +401,7 @@ public final class Database implements AutoCloseable {
    *
    * @return the cause of the outage, or null if the database is available
    */
-  public DatabaseException checkOutage() {
+  public @Nullable DatabaseException checkOutage() {
     try {
       membership.refresh();
     } catch (DatabaseException e) {

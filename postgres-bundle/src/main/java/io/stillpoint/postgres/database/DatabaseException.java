@@ -2,6 +2,7 @@ package io.stillpoint.postgres.database;
 
 import java.sql.SQLException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Signals that a database is unreachable or unusable. The message is shown to operators. */
 public final class DatabaseException extends Exception {
@@ -16,7 +17,7 @@ public final class DatabaseException extends Exception {
    *     fix it or the configuration
    * @param cause the cause, or null
    */
-  public DatabaseException(String message, boolean unavailable, Throwable cause) {
+  public DatabaseException(String message, boolean unavailable, @Nullable Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
     this.unavailable = unavailable;
   }

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a physical database by its system identifier, timeline and OID, in order to detect
@@ -50,7 +51,7 @@ final class DatabaseIdentity {
    * @param identity the expected identity, or null to accept any
    * @throws SQLException with SQLSTATE class 08 if the identity differs
    */
-  static void require(Connection connection, String identity) throws SQLException {
+  static void require(Connection connection, @Nullable String identity) throws SQLException {
     if (identity != null && !identity.equals(of(connection))) {
       throw new SQLException(
           "the database was replaced or restored after this server connected to it", "08006");

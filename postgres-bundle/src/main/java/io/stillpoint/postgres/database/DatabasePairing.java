@@ -3,6 +3,7 @@ package io.stillpoint.postgres.database;
 import io.stillpoint.api.storage.Deadline;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -22,24 +23,26 @@ public final class DatabasePairing {
    * @throws DatabaseException if it belongs to a pair
    */
   public static void requireUnpaired(Database database, String location) throws DatabaseException {
-    String half =
-        database.read(
-            session -> {
-              String catalog = value(session, CATALOG_OF);
-              return catalog != null ? "catalog" : value(session, DATA_OF) != null ? "data" : null;
-            },
-            Deadline.after(TIMEOUT));
-    if (half != null) {
+    Optional<String> half = database.read(DatabasePairing::half, Deadline.after(TIMEOUT));
+    if (half.isPresent()) {
       throw new DatabaseException(
           "The "
               + location
               + " is the "
-              + half
+              + half.get()
               + " half of an instance with two databases: set both database and "
               + "catalogDatabase, or use another database.",
           false,
           null);
     }
+  }
+
+  /** Returns the name of the half that a database is, for a message, or empty if it is unpaired. */
+  private static Optional<String> half(Session session) throws SQLException {
+    if (value(session, CATALOG_OF).isPresent()) {
+      return Optional.of("catalog");
+    }
+    return value(session, DATA_OF).map(pairId -> "data");
   }
 
   /**
@@ -75,7 +78,8 @@ public final class DatabasePairing {
       throws DatabaseException {
     boolean usable =
         database.read(
-            session -> value(session, role) != null || isEmpty(session), Deadline.after(TIMEOUT));
+            session -> value(session, role).isPresent() || isEmpty(session),
+            Deadline.after(TIMEOUT));
     if (!usable) {
       throw new DatabaseException(
           "The "
@@ -97,11 +101,11 @@ public final class DatabasePairing {
   private static String putIfAbsent(Session session, String role, String pairId)
       throws SQLException {
     session.update("INSERT INTO meta VALUES (?, ?) ON CONFLICT DO NOTHING", role, pairId);
-    return value(session, role);
+    return value(session, role).orElseThrow();
   }
 
-  private static String value(Session session, String name) throws SQLException {
+  private static Optional<String> value(Session session, String name) throws SQLException {
     String sql = "SELECT value FROM meta WHERE name = ?";
-    return session.find(sql, row -> row.getString(1), name).orElse(null);
+    return session.find(sql, row -> row.getString(1), name);
   }
 }

@@ -7,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
@@ -42,23 +43,23 @@ public final class MembershipLock implements AutoCloseable {
 
   private final ConnectionFactory factory;
   private final Address address;
-  private final EpochMark mark;
+  private final @Nullable EpochMark mark;
   private final String channel;
   private final AtomicBoolean notifyRequested = new AtomicBoolean();
   private final AtomicBoolean notified = new AtomicBoolean();
   private volatile boolean hasStandbys;
-  private Connection connection;
+  private @Nullable Connection connection;
   private int backendPid;
 
   /** The OID in the key of the held lock. It changes when the schema is dropped or restored. */
-  private String lockedRelation;
+  private @Nullable String lockedRelation;
 
   /** Whether the lock has been held before, so that the next connection is a reconnect. */
   private boolean hasJoined;
 
   private boolean closed;
 
-  private MembershipLock(ConnectionFactory factory, Address address, EpochMark mark) {
+  private MembershipLock(ConnectionFactory factory, Address address, @Nullable EpochMark mark) {
     this.factory = factory;
     this.address = address;
     this.mark = mark;
@@ -71,7 +72,7 @@ public final class MembershipLock implements AutoCloseable {
    * @param mark the epoch mark, or null
    * @throws DatabaseException if the database is unreachable or the mark cannot be read or written
    */
-  static MembershipLock join(ConnectionFactory factory, Address address, EpochMark mark)
+  static MembershipLock join(ConnectionFactory factory, Address address, @Nullable EpochMark mark)
       throws DatabaseException {
     MembershipLock membership = new MembershipLock(factory, address, mark);
     membership.refresh();
@@ -108,7 +109,7 @@ public final class MembershipLock implements AutoCloseable {
       }
       if (connection == null
           || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)
-          || !lockedRelation.equals(lockRelation(connection))) {
+          || !lockRelation(connection).equals(lockedRelation)) {
         disconnect();
         connection = connectAndLock();
         if (hasJoined) {
@@ -121,13 +122,13 @@ public final class MembershipLock implements AutoCloseable {
         hasStandbys =
             isTrue(statement, "SELECT current_setting('synchronous_standby_names') <> ''");
       }
-      exchangeNotifications();
+      exchangeNotifications(connection);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
   }
 
-  private void exchangeNotifications() throws SQLException {
+  private void exchangeNotifications(Connection connection) throws SQLException {
     if (notifyRequested.getAndSet(false)) {
       boolean sent = false;
       try (PreparedStatement notify = connection.prepareStatement("SELECT pg_notify(?, '')")) {

@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.database;
 
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.coordination.EpochMark;
 import java.io.IOException;
 import java.sql.Connection;
@@ -8,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Raises the recovery epoch when a joining server is alone or detects a restore (COORD-7). A
@@ -34,7 +36,8 @@ final class RecoveryEpoch {
    * @param alone whether no other server holds the membership lock
    * @param mark the epoch mark, or null
    */
-  static void raiseIfNeeded(Connection connection, String identity, boolean alone, EpochMark mark)
+  static void raiseIfNeeded(
+      Connection connection, String identity, boolean alone, @Nullable EpochMark mark)
       throws SQLException, DatabaseException {
     connection.setAutoCommit(false);
     try (Statement statement = connection.createStatement()) {
@@ -56,7 +59,7 @@ final class RecoveryEpoch {
       connection.commit();
     } catch (IOException e) {
       connection.rollback();
-      throw new DatabaseException(e.getMessage(), false, e);
+      throw new DatabaseException(Failures.message(e), false, e);
     } catch (SQLException e) {
       connection.rollback();
       throw e;
@@ -65,7 +68,8 @@ final class RecoveryEpoch {
     }
   }
 
-  private static void raise(Connection connection, long next, String identity, EpochMark mark)
+  private static void raise(
+      Connection connection, long next, String identity, @Nullable EpochMark mark)
       throws SQLException, IOException {
     if (mark != null) {
       // Write the mark first. A crash then leaves it too high, which is harmless.

@@ -3,6 +3,7 @@ package io.stillpoint.postgres.database;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies PostgreSQL errors by SQLSTATE, never by message text. See the appendix "PostgreSQL
@@ -109,7 +110,7 @@ public final class SqlErrors {
    * Returns the cause and remedy if a reachable database is rejecting writes, or null for any other
    * error.
    */
-  static String remedy(SQLException e) {
+  static @Nullable String remedy(SQLException e) {
     return switch (state(e)) {
       case DISK_FULL -> "its disk is full; free up disk space on the database server";
       case OUT_OF_MEMORY ->

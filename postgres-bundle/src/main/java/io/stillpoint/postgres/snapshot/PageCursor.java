@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 
 /**
@@ -104,7 +105,9 @@ final class PageCursor {
       values.setArray(1, session.array("text", omitted.keySet().toArray()));
       try (ResultSet found = values.executeQuery()) {
         while (found.next()) {
-          int index = omitted.remove(found.getString(1));
+          int index =
+              Objects.requireNonNull(
+                  omitted.remove(found.getString(1)), "a row that was not requested");
           Entry entry = page.get(index);
           page.set(index, new Entry(entry.key(), entry.writeId(), Bytes.wrap(found.getBytes(2))));
         }

@@ -9,6 +9,7 @@ import io.stillpoint.postgres.storage.SpaceQuery;
 import io.stillpoint.support.drop.WakeReason;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /** A table snapshot that reads all its spaces in one {@link SnapshotTransaction}. */
 final class PostgresSnapshot extends PagedSnapshot {
@@ -49,18 +50,14 @@ final class PostgresSnapshot extends PagedSnapshot {
       return keyOrdered();
     }
     try {
-      Boolean keyOrdered = transaction.read(new SpaceQuery(table.id(), space, true)::isKeyOrdered);
-      if (keyOrdered == null) {
-        throw new SnapshotExpiredException(transaction.endReason());
-      }
-      return keyOrdered;
+      return transaction.read(new SpaceQuery(table.id(), space, true)::isKeyOrdered);
     } catch (SQLException e) {
       throw new SnapshotExpiredException(database.errorMessage(e), e);
     }
   }
 
   @Override
-  protected String endReason() {
+  protected @Nullable String endReason() {
     return transaction.endReason();
   }
 

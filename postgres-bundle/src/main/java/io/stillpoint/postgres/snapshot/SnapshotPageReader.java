@@ -11,6 +11,7 @@ import io.stillpoint.support.drop.WakeReason;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.sql.SQLException;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the pages of one space within a snapshot's transaction. Any error ends the whole snapshot.
@@ -22,7 +23,7 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
   private final SpaceQuery query;
   private final String table;
   private final int pageEntries;
-  private PageCursor cursor;
+  private @Nullable PageCursor cursor;
 
   SnapshotPageReader(
       SnapshotTransaction transaction,
@@ -41,19 +42,18 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
 
   @Override
   public PagedSnapshot.Page next() {
-    Queue<Entry> page;
     try {
-      page =
-          transaction.read(
-              session -> {
-                listener.beforeFetch(session);
-                if (cursor == null) {
-                  cursor = PageCursor.open(session, query, pageEntries);
-                }
-                Queue<Entry> next = cursor.next();
-                listener.afterFetch();
-                return next;
-              });
+      return transaction.read(
+          session -> {
+            listener.beforeFetch(session);
+            if (cursor == null) {
+              cursor = PageCursor.open(session, query, pageEntries);
+            }
+            Queue<Entry> next = cursor.next();
+            PagedSnapshot.Page page = new PagedSnapshot.Page(next, !cursor.hasMore());
+            listener.afterFetch();
+            return page;
+          });
     } catch (SQLException e) {
       throw fail(e);
     } catch (IllegalArgumentException e) {
@@ -61,10 +61,6 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
       transaction.end(WakeReason.SNAPSHOT_FAILED, reason);
       throw new InternalException(reason, e);
     }
-    if (page == null) {
-      throw new SnapshotExpiredException(transaction.endReason());
-    }
-    return new PagedSnapshot.Page(page, !cursor.hasMore());
   }
 
   /**
@@ -85,16 +81,19 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
 
   @Override
   public void close() {
+    PageCursor open = cursor;
+    if (open == null) {
+      return;
+    }
     try {
-      Object unused =
+      PageCursor unused =
           transaction.read(
               session -> {
-                if (cursor != null) {
-                  cursor.close();
-                }
-                return null;
+                open.close();
+                return open;
               });
-    } catch (SQLException e) {
+    } catch (SQLException | SnapshotExpiredException e) {
+      // An ended snapshot has no cursors left.
       // If the failure affects the whole transaction, the snapshot's next read reports it.
     }
   }

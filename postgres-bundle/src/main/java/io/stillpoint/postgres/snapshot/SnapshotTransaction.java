@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.snapshot;
 
+import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.drop.WakeReason;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Owns the transaction, connection and permit of an open snapshot, and releases them together
@@ -25,7 +27,7 @@ final class SnapshotTransaction {
   private final Duration readTimeout;
   private final ReentrantLock readLock = new ReentrantLock();
   private boolean released;
-  private volatile String endReason;
+  private volatile @Nullable String endReason;
 
   /**
    * Takes ownership of the connection and permit.
@@ -45,19 +47,21 @@ final class SnapshotTransaction {
   }
 
   /** Returns why the snapshot ended, or null while it is open. */
-  String endReason() {
+  @Nullable String endReason() {
     return endReason;
   }
 
   /**
-   * Runs a read, or returns null if the snapshot has ended. A read that times out ends the
-   * snapshot.
+   * Runs a read. A read that times out ends the snapshot.
+   *
+   * @throws SnapshotExpiredException if the snapshot has ended
    */
   <T> T read(Read<T> read) throws SQLException {
     readLock.lock();
     try {
-      if (endReason != null) {
-        return null;
+      String reason = endReason;
+      if (reason != null) {
+        throw new SnapshotExpiredException(reason);
       }
       connection.requireOpen();
       Future<?> timeout = connection.killAfter(readTimeout, this::onTimeout);

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.Comparator;
@@ -114,7 +115,7 @@ final class Committer {
     try {
       outcomes = new GroupWriter(database.get()).write(group, mode, earliest);
     } catch (TransientException e) {
-      outcomes = GroupWriter.forAll(group, new CommitOutcome.Transient(e.getMessage()));
+      outcomes = GroupWriter.forAll(group, new CommitOutcome.Transient(Failures.message(e)));
     } catch (StorageException | GroupWriter.LockTimeoutException e) {
       isolate(group, mode, e);
       return;
@@ -178,8 +179,9 @@ final class Committer {
               .whenComplete(
                   (done, failure) -> {
                     lockWaiters.release();
-                    if (failure != null) {
-                      pending.fail(Stages.unwrap(failure));
+                    Throwable cause = Stages.unwrap(failure);
+                    if (cause != null) {
+                      pending.fail(cause);
                     }
                   });
     } else {

@@ -51,7 +51,7 @@ final class CopyEncoder {
       row.key().tail(),
       row.key().digest(),
       row.writeId().bytes().array(),
-      row.value().array()
+      row.requireValue().array()
     };
     int length = Short.BYTES;
     for (byte[] column : columns) {

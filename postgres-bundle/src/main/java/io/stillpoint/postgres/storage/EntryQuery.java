@@ -12,6 +12,7 @@ import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.Sql;
+import io.stillpoint.support.concurrent.Lookups;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads entries and their tables' fences (current revisions) in one statement, so that both are of
@@ -62,7 +64,7 @@ final class EntryQuery {
    * @param ordinal its index in {@link #keys} and {@link #entries}
    * @param knownWriteId see {@link #add}
    */
-  private record Lookup(int ordinal, StoredKey key, WriteId knownWriteId) {}
+  private record Lookup(int ordinal, StoredKey key, @Nullable WriteId knownWriteId) {}
 
   // The request.
   private final List<TableRevision> tables;
@@ -75,7 +77,7 @@ final class EntryQuery {
   private final List<Entry> entries = new ArrayList<>();
   private final Map<TableId, Fence> fences = new HashMap<>();
   private final Set<TableId> tablesWithSpaces = new HashSet<>();
-  private String transactionId;
+  private @Nullable String transactionId;
 
   /**
    * Creates a query.
@@ -95,6 +97,7 @@ final class EntryQuery {
     Relation relation = null;
     for (ReadKey key : keys) {
       if (previous == null
+          || relation == null
           || previous.space() != key.space()
           || !previous.table().equals(key.table())) {
         query.addRequiredSpace(key.table(), key.space());
@@ -108,7 +111,7 @@ final class EntryQuery {
 
   /** Makes {@link #requireFences} also check that the table has the space. */
   void addRequiredSpace(TableId table, int space) {
-    requiredSpaces.get(table).add(space);
+    Lookups.require(requiredSpaces, table).add(space);
   }
 
   /**
@@ -116,7 +119,7 @@ final class EntryQuery {
    *
    * @param knownWriteId null, or a write ID for which the value is skipped and returned empty
    */
-  void add(Relation relation, EntryKey key, WriteId knownWriteId) {
+  void add(Relation relation, EntryKey key, @Nullable WriteId knownWriteId) {
     lookupsByRelation
         .computeIfAbsent(relation.name(), name -> new ArrayList<>())
         .add(new Lookup(keys.size(), relation.key(key), knownWriteId));
@@ -153,7 +156,7 @@ final class EntryQuery {
   private void appendFence(Sql sql, int ordinal) {
     TableId table = tables.get(ordinal).table();
     sql.append("SELECT true, " + ordinal + ", " + Fence.COLUMNS + ", f.spaces @> ?::integer[], ")
-        .bind(requiredSpaces.get(table).stream().mapToInt(Integer::intValue).toArray())
+        .bind(Lookups.require(requiredSpaces, table).stream().mapToInt(Integer::intValue).toArray())
         .append(withTransactionId ? "pg_current_xact_id()::text" : "NULL::text")
         .append(", NULL::bytea, NULL::bytea FROM fence f WHERE f.table_id = ?")
         .bind(table.value());
@@ -239,7 +242,7 @@ final class EntryQuery {
   }
 
   /** Returns the transaction ID, or null if it was not requested or no fence was found. */
-  String transactionId() {
+  @Nullable String transactionId() {
     return transactionId;
   }
 }

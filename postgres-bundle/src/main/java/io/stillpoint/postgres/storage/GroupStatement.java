@@ -121,12 +121,14 @@ final class GroupStatement {
   private Sql sql() {
     Sql sql = new Sql();
     if (changes.size() == 1) {
-      return append(sql, changes.keySet().iterator().next());
+      Map.Entry<Operation, List<RowChange>> only = changes.entrySet().iterator().next();
+      return append(sql, only.getKey(), only.getValue());
     }
     StringJoiner results = new StringJoiner(" UNION ALL");
-    for (Operation operation : changes.keySet()) {
+    for (Map.Entry<Operation, List<RowChange>> each : changes.entrySet()) {
+      Operation operation = each.getKey();
       sql.append(results.length() == 0 ? "WITH " : ", ").append(operation + "_rows AS (");
-      append(sql, operation).append(")");
+      append(sql, operation, each.getValue()).append(")");
       results.add(" SELECT w FROM " + operation + "_rows");
     }
     return sql.append(results.toString());
@@ -136,8 +138,7 @@ final class GroupStatement {
    * Appends the statement for one operation. It returns the write IDs of the batches that it
    * applies.
    */
-  private Sql append(Sql sql, Operation operation) {
-    List<RowChange> rows = changes.get(operation);
+  private Sql append(Sql sql, Operation operation, List<RowChange> rows) {
     String items = rows.get(0).relation().name();
     return switch (operation) {
       case UPSERT, INSERT ->

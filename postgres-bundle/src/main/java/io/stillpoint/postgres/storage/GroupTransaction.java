@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a group of batches on the same tables in one transaction of two round trips. The first
@@ -26,7 +27,7 @@ final class GroupTransaction {
   private final List<TableRevision> tables;
   private final LockStripes.Mode mode;
   private final Map<PendingBatch, CommitOutcome> outcomes = new HashMap<>();
-  private String transactionId;
+  private @Nullable String transactionId;
 
   GroupTransaction(List<PendingBatch> group, LockStripes.Mode mode) {
     this.group = group;
@@ -72,7 +73,7 @@ final class GroupTransaction {
   }
 
   /** Returns the PostgreSQL transaction ID, or null if it has not been read yet. */
-  String transactionId() {
+  @Nullable String transactionId() {
     return transactionId;
   }
 
@@ -92,7 +93,7 @@ final class GroupTransaction {
   }
 
   /** Returns the outcome of all batches if a table has changed, and otherwise null. */
-  private CommitOutcome checkFences(EntryQuery query) {
+  private @Nullable CommitOutcome checkFences(EntryQuery query) {
     for (TableRevision table : tables) {
       Fence fence = query.fence(table.table());
       if (!fence.admits(table)) {

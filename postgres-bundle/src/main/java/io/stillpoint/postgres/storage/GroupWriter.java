@@ -84,13 +84,17 @@ final class GroupWriter {
     } catch (UndefinedRelationException e) {
       return explainMissingRelation(pending.batch(), e, pending.deadline());
     }
-    return outcomes(
+    Map<PendingBatch, CommitOutcome> outcomes =
+        outcomes(
             group,
             written,
             reason ->
                 new OutcomeResolver(database, group, reason)
-                    .resolveTransaction(transaction, pending.deadline()))
-        .get(pending);
+                    .resolveTransaction(transaction, pending.deadline()));
+    // The resolver leaves out a batch that the transaction had not accepted, and so did not write.
+    return outcomes.getOrDefault(
+        pending,
+        new CommitOutcome.Transient("the connection was lost before the batch was applied"));
   }
 
   /** Keeps {@link Database} from retrying the same group after a lock timeout. */

@@ -7,6 +7,7 @@ import io.stillpoint.postgres.catalog.StoredKey;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates a key range into SQL conditions on the columns {@code p} (prefix) and {@code t} (tail)
@@ -18,14 +19,15 @@ final class KeyBounds {
   private final StoredKey from;
 
   /** The exclusive upper bound, or null if there is none. */
-  private final StoredKey to;
+  private final @Nullable StoredKey to;
 
   private final boolean backwards;
 
   /** The segment of a parallel scan, or null. */
-  private final KeyRange.Segment segment;
+  private final KeyRange.@Nullable Segment segment;
 
-  private KeyBounds(byte[] from, byte[] to, boolean backwards, KeyRange.Segment segment) {
+  private KeyBounds(
+      byte[] from, byte @Nullable [] to, boolean backwards, KeyRange.@Nullable Segment segment) {
     this.from = StoredKey.of(from);
     this.to = to == null ? null : StoredKey.of(to);
     this.backwards = backwards;
@@ -52,7 +54,11 @@ final class KeyBounds {
     return from.prefix();
   }
 
+  /** Returns the upper bound. Call this only if {@link #isWithinPrefix}. */
   byte[] toPrefix() {
+    if (to == null) {
+      throw new IllegalStateException("the range has no upper bound");
+    }
     return to.prefix();
   }
 

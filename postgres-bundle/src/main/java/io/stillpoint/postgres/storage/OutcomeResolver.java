@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a group's outcomes after the response to its commit was lost. Without evidence, an
@@ -35,7 +36,7 @@ final class OutcomeResolver {
     /** The transaction is too old for PostgreSQL to remember. */
     UNKNOWN;
 
-    static TransactionStatus parse(String result) {
+    static TransactionStatus parse(@Nullable String result) {
       return switch (Objects.requireNonNullElse(result, "")) {
         case "in progress" -> IN_PROGRESS;
         case "committed" -> COMMITTED;
@@ -68,7 +69,8 @@ final class OutcomeResolver {
   /** Resolves a transaction. Proof of one batch confirms the outcomes of all. */
   Map<PendingBatch, CommitOutcome> resolveTransaction(
       GroupTransaction transaction, Deadline deadline) {
-    if (isAborted(transaction.transactionId(), deadline)) {
+    String id = transaction.transactionId();
+    if (id != null && isAborted(id, deadline)) {
       return GroupWriter.forAll(group, new CommitOutcome.Transient(reason));
     }
     if (!findDurablyApplied().isEmpty()) {

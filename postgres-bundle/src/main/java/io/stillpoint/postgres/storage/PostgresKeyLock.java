@@ -15,6 +15,7 @@ import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.UndefinedRelationException;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds exclusive {@link LockStripes} on a set of keys in an open transaction, in which the caller
@@ -26,7 +27,7 @@ final class PostgresKeyLock implements KeyLock {
   private final List<Entry> entries;
 
   /** Null once the locks have been released. */
-  private PinnedConnection connection;
+  private @Nullable PinnedConnection connection;
 
   private PostgresKeyLock(
       Database database, Deadline deadline, PinnedConnection connection, List<Entry> entries) {

@@ -28,6 +28,7 @@ import io.stillpoint.postgres.catalog.Orphans;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.drop.DropPoller;
@@ -44,6 +45,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the storage contract on PostgreSQL. It caches nothing, because other servers may use
@@ -69,7 +71,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private final Duration controlPlaneDelay;
   private final DropPoller poller;
   private final Runnable onAbort;
-  private volatile String joinedCluster;
+  private volatile @Nullable String joinedCluster;
   private final ThreadPoolExecutor executor;
   private final Committer committer;
   private final BlockingCalls calls;
@@ -217,7 +219,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
       batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);
       requireServing();
     } catch (TransientException e) {
-      return CompletableFuture.completedStage(new CommitOutcome.Transient(e.getMessage()));
+      return CompletableFuture.completedStage(new CommitOutcome.Transient(Failures.message(e)));
     } catch (StorageException e) {
       return CompletableFuture.failedStage(e);
     }

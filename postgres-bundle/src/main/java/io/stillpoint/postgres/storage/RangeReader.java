@@ -20,6 +20,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a page of any key range, and measures spaces. {@link RangeRouter} tries faster queries
@@ -55,15 +56,18 @@ final class RangeReader {
   }
 
   /** Reads a page of a segment through its index. Returns null unless that is complete. */
-  Page indexedPage(RangeRequest request, Deadline deadline) {
+  @Nullable Page indexedPage(RangeRequest request, Deadline deadline) {
     SegmentIndex index = new SegmentIndex(Relation.of(request.table().table(), request.space()));
-    return reader.readFenced(List.of(request.table()), index::isComplete, deadline)
-        ? page(request, SegmentIndexer.buckets(request.range().segment()), deadline)
-        : null;
+    KeyRange.Segment segment = request.range().segment();
+    if (segment == null
+        || !reader.readFenced(List.of(request.table()), index::isComplete, deadline)) {
+      return null;
+    }
+    return page(request, SegmentIndexer.buckets(segment), deadline);
   }
 
   /** Reads through the given buckets of the segment index or, if they are null, the key index. */
-  private Page page(RangeRequest request, int[] buckets, Deadline deadline) {
+  private Page page(RangeRequest request, int @Nullable [] buckets, Deadline deadline) {
     // Read one extra row to learn whether more follow.
     long maxRows = request.maxEntries() + 1L;
     long rows = maxRows <= 4 * INITIAL_ROW_LIMIT ? maxRows : INITIAL_ROW_LIMIT;
@@ -87,7 +91,8 @@ final class RangeReader {
     return Math.max(2 * rowsRead, (long) (1.25 * maxBytes / Math.max(1, bytesRead) * rowsRead));
   }
 
-  private static Scan scan(Session session, RangeRequest request, int[] buckets, long rows)
+  private static Scan scan(
+      Session session, RangeRequest request, int @Nullable [] buckets, long rows)
       throws SQLException {
     Relation relation = Relation.of(request.table().table(), request.space());
     KeyBounds bounds = KeyBounds.of(relation, request.range());

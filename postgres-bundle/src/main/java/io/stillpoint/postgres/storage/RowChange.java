@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a batch, located in its relation.
@@ -46,7 +47,7 @@ record RowChange(Change change, WriteId writeId, Relation relation, StoredKey ke
   }
 
   /** Returns the write ID that the entry must have, or null if the change expects none. */
-  WriteId expectedWriteId() {
+  @Nullable WriteId expectedWriteId() {
     return change.expectation() instanceof Expectation.WrittenBy expected
         ? expected.writeId()
         : null;

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.postgres.database.Sql;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds statements that write any number of rows in one relation, using array parameters. The
@@ -35,7 +36,14 @@ final class RowStatements {
    * @param value null to delete the row
    * @param expected the write ID that an update or delete requires, or null for any
    */
-  record Row(StoredKey key, WriteId writeId, Bytes value, WriteId expected) {}
+  record Row(StoredKey key, WriteId writeId, @Nullable Bytes value, @Nullable WriteId expected) {
+    Bytes requireValue() {
+      if (value == null) {
+        throw new IllegalStateException("a deletion has no value");
+      }
+      return value;
+    }
+  }
 
   private RowStatements() {}
 
@@ -74,14 +82,14 @@ final class RowStatements {
       case 't' -> row.key().tail();
       case 'd' -> row.key().digest();
       case 'w' -> encode(row.writeId());
-      case 'v' -> row.value().array();
+      case 'v' -> row.requireValue().array();
       case 'x' -> encode(row.expected());
       default -> throw new IllegalArgumentException("no column " + name);
     };
   }
 
   /** Encodes a write ID, or null as no bytes. */
-  static byte[] encode(WriteId writeId) {
+  static byte[] encode(@Nullable WriteId writeId) {
     return (writeId == null ? Bytes.EMPTY : writeId.bytes()).array();
   }
 }

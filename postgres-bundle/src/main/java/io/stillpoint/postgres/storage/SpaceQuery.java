@@ -10,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the SQL that scans a whole space for a snapshot, and decodes the resulting rows. */
 public final class SpaceQuery {
@@ -31,7 +32,7 @@ public final class SpaceQuery {
   private final Relation relation;
 
   /** The part of the relation to scan, or null for all of it. */
-  private final KeyBounds bounds;
+  private final @Nullable KeyBounds bounds;
 
   private final String order;
 
@@ -115,7 +116,7 @@ public final class SpaceQuery {
   }
 
   /** Returns the location of the current row's omitted value, or null if the value was included. */
-  public LargeValue largeValue(ResultSet row) throws SQLException {
+  public @Nullable LargeValue largeValue(ResultSet row) throws SQLException {
     int length = row.getInt(5);
     return row.wasNull() ? null : new LargeValue(row.getString(6), length);
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the net effect of the batches that a transaction has accepted so far. */
 final class WriteSet {
@@ -32,7 +33,7 @@ final class WriteSet {
    * Returns the entry that a change finds after the accepted batches, given the stored one. Null
    * means absent.
    */
-  Entry current(RowChange change, Entry stored) {
+  @Nullable Entry current(RowChange change, Entry stored) {
     RowStatements.Row row = rows(change).get(change.key());
     if (row == null) {
       return stored;

@@ -85,7 +85,7 @@ final class CredentialChain {
     String value =
         text.matches("(file|env):.+") ? SecretReference.parse("key", text).resolve() : text;
     // The HTTP client would quote a header with several lines in its error.
-    if (value.isBlank() || value.lines().count() > 1) {
+    if (value == null || value.isBlank() || value.lines().count() > 1) {
       throw new IOException(text + " must hold one line");
     }
     return value;

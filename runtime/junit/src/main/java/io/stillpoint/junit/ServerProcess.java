@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
@@ -32,11 +33,16 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
   private static final long POLL_MILLIS = 5;
   private static final Pattern ENDPOINT = Pattern.compile("  endpoint  (\\S+)\\n");
 
-  private Path folder;
-  private Process process;
-  private URI endpoint;
+  private final Path folder;
+  private final Process process;
+  private final URI endpoint;
+  private boolean closed;
 
-  private ServerProcess() {}
+  private ServerProcess(Path folder, Process process, URI endpoint) {
+    this.folder = folder;
+    this.process = process;
+    this.endpoint = endpoint;
+  }
 
   /**
    * Starts a server and waits until it serves.
@@ -44,15 +50,20 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
    * @throws IllegalStateException if it cannot, after cleaning up
    */
   static ServerProcess start() {
-    ServerProcess server = new ServerProcess();
+    Path folder = null;
+    Process process = null;
     try {
-      server.launch();
-      server.endpoint = server.awaitEndpoint();
-      return server;
+      if (System.getProperty("os.name").startsWith("Windows")) {
+        throw new IOException("it needs a POSIX system. On Windows, use WSL or a container.");
+      }
+      folder = Files.createTempDirectory("stillpoint-junit-").toAbsolutePath();
+      unpack(folder);
+      process = launch(folder);
+      return new ServerProcess(folder, process, awaitEndpoint(process));
     } catch (IOException | InterruptedException e) {
       var failure = new IllegalStateException("Cannot start Stillpoint: " + e, e);
       try {
-        server.close();
+        cleanUp(folder, process);
       } catch (IOException cleanup) {
         failure.addSuppressed(cleanup);
       }
@@ -67,19 +78,14 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
     return endpoint;
   }
 
-  private void launch() throws IOException {
-    if (System.getProperty("os.name").startsWith("Windows")) {
-      throw new IOException("it needs a POSIX system. On Windows, use WSL or a container.");
-    }
-    folder = Files.createTempDirectory("stillpoint-junit-").toAbsolutePath();
-    unpack();
-    ProcessBuilder builder = new ProcessBuilder(command()).directory(folder.toFile());
+  private static Process launch(Path folder) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command(folder)).directory(folder.toFile());
     // Agents, debug ports and access keys in the environment are meant for other processes.
     builder.environment().keySet().removeIf(name -> name.matches("STILLPOINT_.*|.*JAVA_.*OPTIONS"));
-    process = builder.start();
+    return builder.start();
   }
 
-  private void unpack() throws IOException {
+  private static void unpack(Path folder) throws IOException {
     InputStream archive = ServerProcess.class.getResourceAsStream("server.zip");
     if (archive == null) {
       throw new IOException("server.zip is missing. Build stillpoint-junit with mvn package.");
@@ -94,7 +100,7 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
     }
   }
 
-  private List<String> command() {
+  private static List<String> command(Path folder) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // These favor a quick start, and leave no file outside the folder.
@@ -110,7 +116,7 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
   }
 
   /** Polls, because a blocking read could be neither interrupted nor limited. */
-  private URI awaitEndpoint() throws IOException, InterruptedException {
+  private static URI awaitEndpoint(Process process) throws IOException, InterruptedException {
     long start = System.nanoTime();
     StringBuilder output = new StringBuilder();
     while (true) {
@@ -134,8 +140,14 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
   /** Prints the server's warnings, kills it and deletes its folder. Idempotent. */
   @Override
   public void close() throws IOException {
-    Process running = process;
-    process = null;
+    if (!closed) {
+      closed = true;
+      cleanUp(folder, process);
+    }
+  }
+
+  /** Releases what a start has created so far. */
+  private static void cleanUp(@Nullable Path folder, @Nullable Process running) throws IOException {
     if (running != null) {
       try {
         System.err.print(available(running.getErrorStream()));

@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -57,7 +58,7 @@ final class StillpointExtension
     return endpoint(parameter.getParameter().getType(), context, context.getUniqueId());
   }
 
-  private static void inject(Field field, Object test, ExtensionContext context)
+  private static void inject(Field field, @Nullable Object test, ExtensionContext context)
       throws IllegalAccessException {
     if (Modifier.isFinal(field.getModifiers())) {
       throw new ExtensionConfigurationException("@Stillpoint cannot set the field " + field + ".");

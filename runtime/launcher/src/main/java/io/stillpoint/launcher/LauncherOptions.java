@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +54,7 @@ final class LauncherOptions {
       names = "--data",
       paramLabel = "DIR",
       description = "Data folder, created if missing (default: ./" + Invocation.DEFAULT_DATA + ").")
-  Path data;
+  @Nullable Path data;
 
   @Option(names = "--in-memory", description = "Keep tables in memory; they are lost on exit.")
   boolean inMemory;
@@ -72,34 +73,34 @@ final class LauncherOptions {
       names = "--port",
       paramLabel = "N",
       description = "Endpoint port (default: 8000; 0 selects a free port).")
-  Integer port;
+  @Nullable Integer port;
 
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
       description = "Endpoint address (default: 127.0.0.1; others need a key or --no-auth).")
-  String host;
+  @Nullable String host;
 
   @Option(
       names = "--admin-port",
       paramLabel = "N",
       description = "Port of the web console and metrics (default: first free from 9800).")
-  Integer adminPort;
+  @Nullable Integer adminPort;
 
   @Option(
       names = "--admin-host",
       paramLabel = "IP",
       description = "Address of the web console and metrics (default: 127.0.0.1).")
-  String adminHost;
+  @Nullable String adminHost;
 
   @Option(names = "--log-format", paramLabel = "NAME", description = "text (default) or json.")
-  String logFormat;
+  @Nullable String logFormat;
 
   @Option(
       names = "--start-timeout",
       paramLabel = "N",
       description = "Exit if not ready after N seconds (default: 0, keep trying).")
-  Integer startTimeout;
+  @Nullable Integer startTimeout;
 
   @Option(
       names = {"-h", "--help"},

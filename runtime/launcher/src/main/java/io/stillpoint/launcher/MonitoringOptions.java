@@ -2,12 +2,14 @@ package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.error.LaunchException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of {@code start} for the admin listener and the log. Each is null unless it was
  * given.
  */
-record MonitoringOptions(Integer adminPort, String adminHost, String logFormat) {
+record MonitoringOptions(
+    @Nullable Integer adminPort, @Nullable String adminHost, @Nullable String logFormat) {
   static final MonitoringOptions NONE = new MonitoringOptions(null, null, null);
 
   void validate(boolean starting) throws LaunchException {

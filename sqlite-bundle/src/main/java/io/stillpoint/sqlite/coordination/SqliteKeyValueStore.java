@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements compare-and-set rows (COORD-1). Each comparison and its write run as one writer
@@ -71,7 +72,12 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
    * @param value null to delete the row
    */
   private long write(
-      String collection, String key, long expected, Bytes value, Action action, Deadline deadline) {
+      String collection,
+      String key,
+      long expected,
+      @Nullable Bytes value,
+      Action action,
+      Deadline deadline) {
     WriteResult result =
         database.get().write(c -> replace(c, collection, key, expected, value, action), deadline);
     if (!result.accepted()) {
@@ -85,7 +91,7 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
       String collection,
       String key,
       long expected,
-      Bytes value,
+      @Nullable Bytes value,
       Action action)
       throws SQLException {
     long revision = RevisionSql.revision(connection, collection, key);

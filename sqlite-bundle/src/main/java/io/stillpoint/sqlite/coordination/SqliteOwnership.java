@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores resource ownership (COORD-4). Each check and its update run as one writer operation, so
@@ -44,7 +45,7 @@ final class SqliteOwnership implements Ownership {
    * @param replaced the expected token, or null if the resource must be unowned
    */
   private static AcquireResult acquire(
-      Connection connection, String resource, FencingToken replaced, String owner)
+      Connection connection, String resource, @Nullable FencingToken replaced, String owner)
       throws SQLException {
     Optional<FencingToken> current = OwnerSql.current(connection, resource);
     if (!current.equals(Optional.ofNullable(replaced))) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -65,7 +66,7 @@ public final class Connection implements SqlSession, AutoCloseable {
    *
    * @param database null for a new in-memory database
    */
-  static Connection openWriter(Path database) throws SQLException {
+  static Connection openWriter(@Nullable Path database) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setPageSize(PAGE_SIZE);
     config.setBusyTimeout(5_000);
@@ -101,7 +102,7 @@ public final class Connection implements SqlSession, AutoCloseable {
   }
 
   /** Opens a read-only connection. */
-  static Connection openReader(Path database) throws SQLException {
+  static Connection openReader(@Nullable Path database) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setReadOnly(true);
     config.setCacheSize(-READER_CACHE_KIB);
@@ -132,7 +133,7 @@ public final class Connection implements SqlSession, AutoCloseable {
    * Instantiates the driver's connection class directly. Its DataSource and Driver would register
    * with DriverManager and leak this bundle's class loader.
    */
-  private static Connection open(Path database, SQLiteConfig config) throws SQLException {
+  private static Connection open(@Nullable Path database, SQLiteConfig config) throws SQLException {
     if (database == null) {
       config.setOpenMode(SQLiteOpenMode.OPEN_URI);
     }

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.BlockingCalls;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,7 @@ public final class Database {
   private static final int PROBE_BYTES = 64 << 10;
 
   private final String instance;
-  private final Path path;
+  private final @Nullable Path path;
   private final Lock connectionLock = new ReentrantLock(true);
   private final Consumer<String> onFailure;
   private final Connection writeConnection;
@@ -79,19 +81,19 @@ public final class Database {
   private final ScheduledExecutorService housekeeping;
 
   /** Null for an in-memory database. */
-  private final FileMonitor fileMonitor;
+  private final @Nullable FileMonitor fileMonitor;
 
   private final LongReaders longReaders;
-  private Checkpointer checkpointer;
-  private volatile String lossMessage;
+  private @Nullable Checkpointer checkpointer;
+  private volatile @Nullable String lossMessage;
   private volatile List<TransactionListener> listeners = List.of();
 
   private Database(
       String instance,
-      Path path,
+      @Nullable Path path,
       Connection writeConnection,
       List<Connection> readConnections,
-      FileMonitor fileMonitor,
+      @Nullable FileMonitor fileMonitor,
       Consumer<String> onFailure) {
     this.instance = instance;
     this.path = path;
@@ -119,7 +121,7 @@ public final class Database {
    * @param onFailure receives a message for the operator when a fatal error occurs
    */
   public static Database open(
-      String instance, Path path, int readerCount, Consumer<String> onFailure)
+      String instance, @Nullable Path path, int readerCount, Consumer<String> onFailure)
       throws DatabaseException {
     NativeLibrary.load();
     String location = path == null ? "memory" : path.toString();
@@ -192,9 +194,12 @@ public final class Database {
             POLL_INTERVAL.toMillis(),
             POLL_INTERVAL.toMillis(),
             TimeUnit.MILLISECONDS);
-    if (checkpointer != null) {
+    if (fileMonitor != null && checkpointer != null) {
+      FileMonitor monitor = fileMonitor;
+      Checkpointer checkpoints = checkpointer;
       unused =
-          housekeeping.scheduleWithFixedDelay(this::checkFiles, 500, 500, TimeUnit.MILLISECONDS);
+          housekeeping.scheduleWithFixedDelay(
+              () -> checkFiles(monitor, checkpoints), 500, 500, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -203,9 +208,9 @@ public final class Database {
     writer.enforceDeadlines();
   }
 
-  private void checkFiles() {
+  private void checkFiles(FileMonitor fileMonitor, Checkpointer checkpointer) {
     if (fileMonitor.check() == null) {
-      runCheckpoint();
+      runCheckpoint(checkpointer);
     } else {
       // Stop acknowledging writes: they would go to a file that a restart cannot find.
       writer.abort(fileMonitor.describeLoss());
@@ -213,7 +218,7 @@ public final class Database {
     }
   }
 
-  private void runCheckpoint() {
+  private void runCheckpoint(Checkpointer checkpointer) {
     try {
       checkpointer.run();
     } catch (SQLException e) {
@@ -236,7 +241,7 @@ public final class Database {
       }
       return readers.read(query, deadline);
     } catch (ReaderPool.BusyException e) {
-      throw new TransientException(withInstanceName(e.getMessage()), e);
+      throw new TransientException(withInstanceName(Failures.message(e)), e);
     } catch (SQLException e) {
       if (SqliteErrors.isInterrupt(e)) {
         throw new TransientException(withInstanceName("the read was interrupted"), e);
@@ -247,7 +252,7 @@ public final class Database {
       }
       throw new InternalException(withInstanceName(SqliteErrors.describe(e, path)), e);
     } catch (CorruptEntryException e) {
-      throw new InternalException(withInstanceName(e.getMessage()), e);
+      throw new InternalException(withInstanceName(Failures.message(e)), e);
     }
   }
 
@@ -323,7 +328,7 @@ public final class Database {
       throw new OutcomeUnknownException(withInstanceName(unknown.reason()));
     }
     Exception cause = ((WriteOutcome.Failed<T>) outcome).cause();
-    throw new InternalException(withInstanceName(cause.getMessage()), cause);
+    throw new InternalException(withInstanceName(Failures.message(cause)), cause);
   }
 
   /** Returns whether {@link #abort} or {@link #shutDown} was called. */
@@ -414,8 +419,8 @@ public final class Database {
       // Ignore interrupts: closing a native handle that is in use is unsafe.
       boolean unused = Thread.interrupted();
     }
-    if (path == null) {
-      // The reader pool has closed the only connection.
+    if (checkpointer == null || fileMonitor == null) {
+      // The database is in memory, and the reader pool has closed its only connection.
       return;
     }
     checkpointer.close();
@@ -465,7 +470,7 @@ public final class Database {
    * Returns instructions for the operator if the file was deleted, replaced or truncated while
    * open, or null if no action is needed. Valid after {@link #close}.
    */
-  public String lossMessage() {
+  public @Nullable String lossMessage() {
     return lossMessage;
   }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.sqlite.database;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when a database cannot be opened. The message is written for the operator. */
 public final class DatabaseException extends Exception {
@@ -14,7 +15,7 @@ public final class DatabaseException extends Exception {
    * @param permanent whether retrying is pointless until the operator intervenes
    * @param cause may be null
    */
-  public DatabaseException(String message, boolean permanent, Throwable cause) {
+  public DatabaseException(String message, boolean permanent, @Nullable Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
     this.permanent = permanent;
   }

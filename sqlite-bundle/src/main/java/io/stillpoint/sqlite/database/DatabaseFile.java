@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +16,8 @@ public final class DatabaseFile implements AutoCloseable {
   private final Path configured;
   private final NetworkFileSystem.TypeResolver types;
   private final Consumer<String> warn;
-  private FileOwnership ownership;
-  private Path realPath;
+  private @Nullable FileOwnership ownership;
+  private @Nullable Path realPath;
 
   /** Wraps the configured path. Neither the file nor its folder needs to exist. */
   public DatabaseFile(Path configured) {
@@ -34,7 +35,7 @@ public final class DatabaseFile implements AutoCloseable {
    *
    * @return the real path, with symbolic links resolved
    */
-  public Path acquire() throws DatabaseException {
+  public @Nullable Path acquire() throws DatabaseException {
     if (ownership == null) {
       realPath = resolve();
       ownership = FileOwnership.acquire(realPath);
@@ -62,10 +63,15 @@ public final class DatabaseFile implements AutoCloseable {
             false,
             null);
       }
-      Files.createDirectories(absolute.getParent());
+      Path folder = absolute.getParent();
+      if (folder == null) {
+        throw new DatabaseException(
+            absolute + " is a folder: give the path of a file.", false, null);
+      }
+      Files.createDirectories(folder);
       return Files.exists(absolute)
           ? absolute.toRealPath()
-          : absolute.getParent().toRealPath().resolve(absolute.getFileName());
+          : folder.toRealPath().resolve(absolute.getFileName());
     } catch (IOException e) {
       throw new DatabaseException(
           "Cannot use " + absolute + ": check the folder's owner and mode.", false, e);

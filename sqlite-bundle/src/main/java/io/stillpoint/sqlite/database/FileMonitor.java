@@ -8,6 +8,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ final class FileMonitor {
   private final Object databaseKey;
   private final Object logKey;
   private long length;
-  private Loss loss;
+  private @Nullable Loss loss;
 
   /**
    * Records the identity of the files.
@@ -65,14 +66,22 @@ final class FileMonitor {
   }
 
   /** Returns the first loss detected since the files were opened, or null. */
-  synchronized Loss check() {
+  synchronized @Nullable Loss check() {
     if (loss == null) {
       loss = compare();
     }
     return loss;
   }
 
-  private Loss compare() {
+  private Loss detectedLoss() {
+    Loss detected = check();
+    if (detected == null) {
+      throw new IllegalStateException("the files of " + database + " have not been lost");
+    }
+    return detected;
+  }
+
+  private @Nullable Loss compare() {
     try {
       BasicFileAttributes current = attributes(database);
       if (!Objects.equals(current.fileKey(), databaseKey)) {
@@ -99,7 +108,7 @@ final class FileMonitor {
 
   /** Describes the detected loss, as the opening clause of a message. */
   String describeLoss() {
-    return database + " was " + check().description + " while it was open";
+    return database + " was " + detectedLoss().description + " while it was open";
   }
 
   /** Returns the status message to show during {@link #rescue}, which can take a long time. */
@@ -116,8 +125,8 @@ final class FileMonitor {
    * @param connection an idle connection to this database
    * @return instructions for the operator, or null if no action is needed
    */
-  String rescue(Connection connection) {
-    return switch (check()) {
+  @Nullable String rescue(Connection connection) {
+    return switch (detectedLoss()) {
       case WAL_LOST -> checkpoint(connection);
       case TRUNCATED -> saveIfIntact(connection);
       case DELETED, REPLACED -> save(connection, "All its data", "restore it from a backup.");
@@ -165,7 +174,7 @@ final class FileMonitor {
     }
   }
 
-  private String checkpoint(Connection connection) {
+  private @Nullable String checkpoint(Connection connection) {
     try {
       Checkpointer.Progress copied = Checkpointer.passive(connection);
       if (copied.isComplete()) {

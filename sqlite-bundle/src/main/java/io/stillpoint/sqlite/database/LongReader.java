@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A dedicated connection for one long read, such as a snapshot or an online copy. The reader ends
@@ -30,7 +31,7 @@ public final class LongReader {
   private final Object handleLock = new Object();
 
   private final AtomicBoolean released = new AtomicBoolean();
-  private volatile String endReason;
+  private volatile @Nullable String endReason;
   private volatile Runnable afterRelease = () -> {};
 
   LongReader(
@@ -46,7 +47,7 @@ public final class LongReader {
   }
 
   /** Returns why the reader ended, or null while it is open. */
-  public String endReason() {
+  public @Nullable String endReason() {
     return endReason;
   }
 
@@ -84,7 +85,7 @@ public final class LongReader {
     }
   }
 
-  private void requireOpen(SQLException cause) {
+  private void requireOpen(@Nullable SQLException cause) {
     if (endReason != null) {
       throw new SnapshotExpiredException(endReason, cause);
     }

@@ -9,14 +9,15 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Opens and tracks a database's {@link LongReader}s so that they end with it. Thread-safe. */
 public final class LongReaders {
-  private final Path path;
+  private final @Nullable Path path;
   private final UnaryOperator<String> withInstanceName;
   private final Consumer<SQLException> onFailure;
   private final Set<LongReader> readers = ConcurrentHashMap.newKeySet();
-  private volatile String stopReason;
+  private volatile @Nullable String stopReason;
 
   /**
    * Creates an empty set of readers.
@@ -25,7 +26,10 @@ public final class LongReaders {
    * @param withInstanceName prefixes a message with the instance name
    * @param onFailure receives errors that are fatal to the database
    */
-  LongReaders(Path path, UnaryOperator<String> withInstanceName, Consumer<SQLException> onFailure) {
+  LongReaders(
+      @Nullable Path path,
+      UnaryOperator<String> withInstanceName,
+      Consumer<SQLException> onFailure) {
     this.path = path;
     this.withInstanceName = withInstanceName;
     this.onFailure = onFailure;

@@ -34,7 +34,7 @@ final class NetworkFileSystem {
   static Optional<String> warning(Path database, TypeResolver types) {
     String type;
     try {
-      type = types.of(database.getParent()).toLowerCase(Locale.ROOT);
+      type = types.of(database.resolveSibling("")).toLowerCase(Locale.ROOT);
     } catch (IOException e) {
       return Optional.empty();
     }

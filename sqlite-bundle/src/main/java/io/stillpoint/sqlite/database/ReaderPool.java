@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Pools the read connections and interrupts queries that exceed their deadline. */
 final class ReaderPool {
@@ -44,7 +45,7 @@ final class ReaderPool {
 
   private final List<Reader> all = new ArrayList<>();
   private final BlockingDeque<Reader> idle = new LinkedBlockingDeque<>();
-  private volatile String stopReason;
+  private volatile @Nullable String stopReason;
 
   /** The number of connections closed so far. Used only by the closing thread. */
   private int closed;

@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.coordination.EpochMark;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Increments the recovery epoch when a database is opened, before any token is issued (COORD-7).
@@ -50,7 +52,8 @@ final class RecoveryEpoch {
    *
    * @param path null for an in-memory database, which cannot be restored and needs no marker
    */
-  static void increment(Connection connection, Path path) throws SQLException, DatabaseException {
+  static void increment(Connection connection, @Nullable Path path)
+      throws SQLException, DatabaseException {
     long stored = connection.queryLong("SELECT number FROM recovery_epoch");
     EpochMark mark = path == null ? null : new EpochMark(markerPath(path));
     long next;
@@ -61,7 +64,7 @@ final class RecoveryEpoch {
         mark.write(next);
       }
     } catch (IOException e) {
-      throw new DatabaseException(e.getMessage(), e instanceof StreamCorruptedException, e);
+      throw new DatabaseException(Failures.message(e), e instanceof StreamCorruptedException, e);
     }
     connection.update(
         "INSERT OR REPLACE INTO recovery_epoch (one, number, incarnation) VALUES (1, ?, ?)",

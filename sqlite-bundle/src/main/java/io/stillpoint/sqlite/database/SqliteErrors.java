@@ -2,6 +2,7 @@ package io.stillpoint.sqlite.database;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
@@ -73,7 +74,7 @@ public final class SqliteErrors {
   }
 
   /** Returns a message that tells the operator what happened and what to do. */
-  public static String describe(SQLException e, Path database) {
+  public static String describe(SQLException e, @Nullable Path database) {
     if (is(e, SQLiteErrorCode.SQLITE_FULL)) {
       return "The disk holding "
           + database

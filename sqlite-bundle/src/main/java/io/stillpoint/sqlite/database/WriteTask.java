@@ -23,7 +23,9 @@ final class WriteTask<T> {
   private final Deadline deadline;
   private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
   private final CompletableFuture<WriteOutcome<T>> outcome = new CompletableFuture<>();
-  private T result;
+
+  /** Replaced once the operation has run, by the outcome that it has if its group commits. */
+  private WriteOutcome<T> ifCommitted = new WriteOutcome.NotApplied<>("the write did not run");
 
   WriteTask(Writer.Operation<T> operation, Deadline deadline) {
     this.operation = operation;
@@ -49,11 +51,11 @@ final class WriteTask<T> {
   }
 
   void run(Connection connection) throws SQLException {
-    result = operation.apply(connection);
+    ifCommitted = new WriteOutcome.Committed<>(operation.apply(connection));
   }
 
   void markCommitted() {
-    outcome.complete(new WriteOutcome.Committed<>(result));
+    outcome.complete(ifCommitted);
   }
 
   void markNotApplied(String reason) {

@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,9 +100,9 @@ final class Writer {
   /**
    * The task that starts the current group. It has left the queue but may be waiting for the lock.
    */
-  private volatile WriteTask<?> first;
+  private volatile @Nullable WriteTask<?> first;
 
-  private volatile String stopReason;
+  private volatile @Nullable String stopReason;
   private volatile boolean checkpointRequested;
   private volatile LongSupplier logFileBytes = () -> Checkpointer.RETAINED_BYTES;
 
@@ -253,7 +255,7 @@ final class Writer {
     }
   }
 
-  private WriteTask<?> next() {
+  private @Nullable WriteTask<?> next() {
     try {
       return queue.poll(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
@@ -316,7 +318,7 @@ final class Writer {
     return TimeUnit.NANOSECONDS.toMillis(nanos) + " ms";
   }
 
-  private WriteTask<?> nextInGroup(long start, long bytes) {
+  private @Nullable WriteTask<?> nextInGroup(long start, long bytes) {
     boolean full =
         group.size() >= MAX_GROUP_SIZE
             || bytes >= MAX_GROUP_BYTES
@@ -375,8 +377,12 @@ final class Writer {
 
   private void rejectQueued() {
     for (WriteTask<?> task = queue.poll(); task != null; task = queue.poll()) {
-      task.markNotApplied(stopReason);
+      task.markNotApplied(reasonForStop());
     }
+  }
+
+  private String reasonForStop() {
+    return Objects.requireNonNull(stopReason, "the writer has not been stopped");
   }
 
   /** Rejects queued and future operations, and interrupts the running one. Does not block. */
@@ -402,6 +408,6 @@ final class Writer {
 
   /** Completes the tasks still running after {@link #abort}, so that their callers stop waiting. */
   void abandonInFlight() {
-    inFlight().forEach(task -> task.abandon(stopReason));
+    inFlight().forEach(task -> task.abandon(reasonForStop()));
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.sqlite.snapshot;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.LongReader;
 import io.stillpoint.sqlite.storage.TableRow;
+import java.util.Optional;
 
 /**
  * A read view backed by a deferred read transaction. Its first read pins the write-ahead log; it
@@ -10,12 +11,12 @@ import io.stillpoint.sqlite.storage.TableRow;
  */
 record FileReadView(LongReader reader) implements ReadView {
   @Override
-  public TableRow find(String account, String name) {
+  public Optional<TableRow> find(String account, String name) {
     return reader.run(
         "table " + name,
         connection -> {
           connection.execute("BEGIN");
-          return TableRow.find(connection, account, name);
+          return Optional.ofNullable(TableRow.find(connection, account, name));
         });
   }
 

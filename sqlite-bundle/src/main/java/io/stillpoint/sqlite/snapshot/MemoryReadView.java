@@ -6,6 +6,7 @@ import io.stillpoint.sqlite.database.LongReader;
 import io.stillpoint.sqlite.storage.Relation;
 import io.stillpoint.sqlite.storage.TableRow;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * A read view of an in-memory database. It copies the table's relations to a private database in
@@ -16,9 +17,9 @@ import java.sql.SQLException;
  */
 record MemoryReadView(Connection connection, LongReader reader) implements ReadView {
   @Override
-  public TableRow find(String account, String name) throws SQLException {
+  public Optional<TableRow> find(String account, String name) throws SQLException {
     connection.execute("BEGIN");
-    return TableRow.find(connection, account, name);
+    return Optional.ofNullable(TableRow.find(connection, account, name));
   }
 
   @Override

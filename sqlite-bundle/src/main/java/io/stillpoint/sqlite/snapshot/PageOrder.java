@@ -4,6 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.sqlite.storage.Relation;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /** The order of a snapshot scan, with the SQL for keyset pagination in that order. */
 enum PageOrder {
@@ -20,7 +21,7 @@ enum PageOrder {
     }
 
     @Override
-    void bind(PreparedStatement page, int index, Relation relation, Position after)
+    void bind(PreparedStatement page, int index, Relation relation, @Nullable Position after)
         throws SQLException {
       page.setBytes(index, after == null ? relation.lowerBound() : after.key().array());
     }
@@ -39,7 +40,7 @@ enum PageOrder {
     }
 
     @Override
-    void bind(PreparedStatement page, int index, Relation relation, Position after)
+    void bind(PreparedStatement page, int index, Relation relation, @Nullable Position after)
         throws SQLException {
       page.setLong(index, after == null ? Long.MIN_VALUE : after.rowid());
     }
@@ -63,6 +64,6 @@ enum PageOrder {
    *
    * @param after the last entry read, or null for the first page
    */
-  abstract void bind(PreparedStatement page, int index, Relation relation, Position after)
+  abstract void bind(PreparedStatement page, int index, Relation relation, @Nullable Position after)
       throws SQLException;
 }

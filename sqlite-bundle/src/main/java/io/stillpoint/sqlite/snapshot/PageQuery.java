@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queries one space page by page, using keyset pagination.
@@ -25,14 +26,14 @@ record PageQuery(String table, Relation relation, PageOrder order) {
    * @param last the position to resume after; null if the space is empty
    * @param more whether more entries follow
    */
-  record Page(Queue<Entry> entries, PageOrder.Position last, boolean more) {}
+  record Page(Queue<Entry> entries, PageOrder.@Nullable Position last, boolean more) {}
 
   /**
    * Reads a page with one statement. It selects one extra row to learn whether more follow.
    *
    * @param after null for the first page
    */
-  Page read(Connection connection, PageOrder.Position after, PageBounds bounds)
+  Page read(Connection connection, PageOrder.@Nullable Position after, PageBounds bounds)
       throws SQLException {
     PreparedStatement select = connection.prepare(sql(after != null));
     order.bind(select, 1, relation, after);

@@ -4,6 +4,7 @@ import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.database.LongReader;
 import io.stillpoint.sqlite.storage.TableRow;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * A point-in-time view of the database. Opening a snapshot calls {@link #find} and then {@link
@@ -11,9 +12,10 @@ import java.sql.SQLException;
  */
 interface ReadView {
   /**
-   * Fixes the point in time and returns the table's catalog row, or null if there is no such table.
+   * Fixes the point in time and returns the table's catalog row, or empty if there is no such
+   * table.
    */
-  TableRow find(String account, String name) throws SQLException;
+  Optional<TableRow> find(String account, String name) throws SQLException;
 
   /** Isolates the table's entries from later writes. */
   void capture(TableRow row) throws SQLException;

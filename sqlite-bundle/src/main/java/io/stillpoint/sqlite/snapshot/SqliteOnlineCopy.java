@@ -64,7 +64,7 @@ public final class SqliteOnlineCopy implements OnlineCopy {
                   return reader.endReason() == null && !caller.isInterrupted();
                 });
             CopyFile.vacuumInto(connection, temporary);
-            return null;
+            return temporary;
           });
     } catch (InternalException e) {
       if (caller.isInterrupted()) {

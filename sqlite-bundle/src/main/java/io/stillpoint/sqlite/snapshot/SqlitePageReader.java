@@ -1,6 +1,7 @@
 package io.stillpoint.sqlite.snapshot;
 
 import io.stillpoint.support.snapshot.PagedSnapshot;
+import org.jspecify.annotations.Nullable;
 
 /** Reads consecutive pages of one space from a read view. */
 final class SqlitePageReader implements PagedSnapshot.PageReader {
@@ -13,7 +14,7 @@ final class SqlitePageReader implements PagedSnapshot.PageReader {
   private final String table;
 
   /** The end of the previous page; null before the first. */
-  private PageOrder.Position last;
+  private PageOrder.@Nullable Position last;
 
   SqlitePageReader(
       ReadView view, PageQuery query, PageBounds bounds, StepListener steps, String table) {

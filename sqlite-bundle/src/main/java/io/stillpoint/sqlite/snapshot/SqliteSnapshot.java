@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.sqlite.storage.Relation;
 import io.stillpoint.sqlite.storage.TableRow;
 import io.stillpoint.support.snapshot.PagedSnapshot;
+import org.jspecify.annotations.Nullable;
 
 /** An open table snapshot. It lasts as long as its read view. */
 final class SqliteSnapshot extends PagedSnapshot {
@@ -41,7 +42,7 @@ final class SqliteSnapshot extends PagedSnapshot {
   }
 
   @Override
-  protected String endReason() {
+  protected @Nullable String endReason() {
     return view.reader().endReason();
   }
 

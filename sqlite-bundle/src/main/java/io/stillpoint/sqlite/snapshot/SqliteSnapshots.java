@@ -68,7 +68,7 @@ public final class SqliteSnapshots implements SnapshotEngine {
   private TableSnapshot open(ReadView view, Runnable slot, String account, String name)
       throws SQLException {
     view.reader().afterRelease(slot);
-    TableRow row = view.find(account, name);
+    TableRow row = view.find(account, name).orElse(null);
     steps.afterDefinitionRead();
     SnapshotMarker marker =
         new SnapshotMarker(MARKER_KIND, Instant.now() + " " + UUID.randomUUID());

@@ -1,15 +1,19 @@
 package io.stillpoint.sqlite.storage;
 
+import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
+import io.stillpoint.support.concurrent.Lookups;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the instance's table metadata and caches it in memory. The cache is authoritative, because
@@ -46,12 +50,23 @@ final class Catalog implements Database.TransactionListener {
   }
 
   /** Returns a table as the open transaction sees it, or null. Writer thread only. */
-  TableRow current(TableId id) {
+  @Nullable TableRow current(TableId id) {
     return working.get(id);
   }
 
+  /** Returns why the open transaction rejects a revision, or null if not. Writer thread only. */
+  CommitOutcome.@Nullable Stale fence(TableRevision planned) {
+    TableRow row = current(planned.table());
+    return planned.fence(row == null ? null : row.table());
+  }
+
+  /** Returns a table whose revision the open transaction has checked. Writer thread only. */
+  TableRow require(TableId id) {
+    return Lookups.require(working, id);
+  }
+
   /** Returns the table with this name, or null. Writer thread only. */
-  TableRow findByName(String account, String name) {
+  @Nullable TableRow findByName(String account, String name) {
     for (TableRow row : working.values()) {
       if (row.table().account().equals(account) && row.table().name().equals(name)) {
         return row;

@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a batch on the writer thread. It checks all table revisions and expectations before the
@@ -47,8 +48,7 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
   @Override
   public CommitOutcome apply(Connection connection) throws SQLException {
     for (TableRevision planned : batch.tables()) {
-      TableRow row = catalog.current(planned.table());
-      CommitOutcome.Stale stale = planned.fence(row == null ? null : row.table());
+      CommitOutcome.Stale stale = catalog.fence(planned);
       if (stale != null) {
         return stale;
       }
@@ -100,28 +100,28 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
     }
   }
 
-  private Entry read(Connection connection, Change change) throws SQLException {
+  private @Nullable Entry read(Connection connection, Change change) throws SQLException {
     return PointReads.readEntry(
-        connection, catalog.current(change.table()), change.space(), change.key());
+        connection, catalog.require(change.table()), change.space(), change.key());
   }
 
   private void write(Connection connection, Change change) throws SQLException {
     Relation relation = relation(change);
+    // Only a PUT has a value.
+    Bytes value = change.value();
     if (change.space() == Spaces.ITEMS && change.kind() != Change.Kind.CHECK) {
       cache.recordWrite(
-          EntryRing.CacheKey.of(catalog.current(change.table()).number(), change.key()),
-          change.kind() == Change.Kind.PUT
-              ? new Entry(change.key(), batch.writeId(), change.value())
-              : null);
+          EntryRing.CacheKey.of(catalog.require(change.table()).number(), change.key()),
+          value == null ? null : new Entry(change.key(), batch.writeId(), value));
     }
-    switch (change.kind()) {
-      case PUT -> Rows.put(connection, relation, change.key(), batch.writeId(), change.value());
-      case DELETE -> connection.update(relation.deleteSql(), relation.key(change.key()));
-      case CHECK -> {}
+    if (value != null) {
+      Rows.put(connection, relation, change.key(), batch.writeId(), value);
+    } else if (change.kind() == Change.Kind.DELETE) {
+      connection.update(relation.deleteSql(), relation.key(change.key()));
     }
   }
 
   private Relation relation(Change change) {
-    return catalog.current(change.table()).relation(change.space());
+    return catalog.require(change.table()).relation(change.space());
   }
 }

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.WriteId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bounded, lossy map of entries: a circular log with a direct-mapped index. A new record
@@ -57,7 +58,7 @@ final class EntryRing {
   }
 
   /** Returns a copy of the entry, or null if the ring does not hold it. */
-  Entry get(CacheKey key) {
+  @Nullable Entry get(CacheKey key) {
     ByteBuffer record = find(key);
     if (record == null) {
       return null;
@@ -73,7 +74,7 @@ final class EntryRing {
   }
 
   /** Stores an entry. If it is null or too large, removes the key instead. */
-  void put(CacheKey key, Entry entry) {
+  void put(CacheKey key, @Nullable Entry entry) {
     ByteBuffer record = find(key);
     if (entry == null || recordBytes(key, entry) > MAX_RECORD_BYTES) {
       if (record != null) {
@@ -103,7 +104,7 @@ final class EntryRing {
   }
 
   /** Returns the segment with the key's record, positioned after the key, or null. */
-  private ByteBuffer find(CacheKey key) {
+  private @Nullable ByteBuffer find(CacheKey key) {
     long position = slots[key.hash() % slots.length];
     if (head - position > capacity) {
       return null;

@@ -6,6 +6,7 @@ import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.sqlite.storage.EntryRing.CacheKey;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Caches recently read items. A hit always equals what SQLite would return, because the file's only
@@ -16,7 +17,7 @@ final class ItemCache implements Database.TransactionListener {
   /** Writes are tracked by key hash, so a write also hides the other keys of its stripe. */
   private static final int STRIPES = 8191;
 
-  private record Write(CacheKey key, Entry entry) {}
+  private record Write(CacheKey key, @Nullable Entry entry) {}
 
   private final EntryRing entries;
 
@@ -36,7 +37,7 @@ final class ItemCache implements Database.TransactionListener {
   }
 
   /** Returns the entries as of one instant, or null unless all of them are cached. */
-  synchronized List<Entry> getAll(List<CacheKey> keys) {
+  synchronized @Nullable List<Entry> getAll(List<CacheKey> keys) {
     List<Entry> found = new ArrayList<>(keys.size());
     for (CacheKey key : keys) {
       Entry entry = isWrittenSince(key, endedTransactions) ? null : entries.get(key);
@@ -71,7 +72,7 @@ final class ItemCache implements Database.TransactionListener {
    *
    * @param entry null for a delete
    */
-  synchronized void recordWrite(CacheKey key, Entry entry) {
+  synchronized void recordWrite(CacheKey key, @Nullable Entry entry) {
     lastWritten[key.hash() % STRIPES] = endedTransactions + 1;
     if (entries.contains(key)) {
       pending.add(new Write(key, entry));

@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.sqlite.database.Connection;
+import io.stillpoint.support.concurrent.Lookups;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 
 /** Reads entries by key. Table revisions are checked in the same transaction as the read. */
@@ -30,7 +32,8 @@ final class PointReads {
    * Reads one entry and the table revision in a single statement, which needs no explicit
    * transaction.
    */
-  Entry readOne(Connection connection, TableRevision table, ReadKey key) throws SQLException {
+  @Nullable Entry readOne(Connection connection, TableRevision table, ReadKey key)
+      throws SQLException {
     TableRow row = row(table);
     try {
       return readOne(connection, table, row, row.relation(key.space()), key.key());
@@ -42,7 +45,7 @@ final class PointReads {
     }
   }
 
-  private static Entry readOne(
+  private static @Nullable Entry readOne(
       Connection connection, TableRevision table, TableRow row, Relation relation, EntryKey key)
       throws SQLException {
     PreparedStatement select =
@@ -100,14 +103,15 @@ final class PointReads {
         () -> {
           List<Entry> entries = new ArrayList<>(keys.size());
           for (ReadKey key : keys) {
-            entries.add(readEntry(connection, rows.get(key.table()), key.space(), key.key()));
+            TableRow row = Lookups.require(rows, key.table());
+            entries.add(readEntry(connection, row, key.space(), key.key()));
           }
           return entries;
         });
   }
 
   /** Returns an entry as the open transaction sees it, or null. */
-  static Entry readEntry(Connection connection, TableRow row, int space, EntryKey key)
+  static @Nullable Entry readEntry(Connection connection, TableRow row, int space, EntryKey key)
       throws SQLException {
     Relation relation = row.relation(space);
     PreparedStatement select = connection.prepare(relation.selectSql());

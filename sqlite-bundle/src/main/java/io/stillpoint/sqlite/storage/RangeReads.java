@@ -20,6 +20,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads key ranges and measures spaces, each in one transaction that checks the table revision. */
 final class RangeReads {
@@ -34,20 +36,24 @@ final class RangeReads {
         connection, List.of(request.table()), () -> scan(connection, request));
   }
 
-  /** Reads a page of a segment through its index. Returns null unless that is complete. */
-  Page indexedPage(Connection connection, RangeRequest request) throws SQLException {
+  /** Reads a page of a segment through its index. Returns empty unless that is complete. */
+  Optional<Page> indexedPage(Connection connection, RangeRequest request) throws SQLException {
     return reads.withRevisionCheck(
-        connection, List.of(request.table()), () -> scanIndex(connection, request));
+        connection,
+        List.of(request.table()),
+        () -> Optional.ofNullable(scanIndex(connection, request)));
   }
 
-  private Page scanIndex(Connection connection, RangeRequest request) throws SQLException {
+  private @Nullable Page scanIndex(Connection connection, RangeRequest request)
+      throws SQLException {
     TableRow row = reads.row(request.table());
     Relation relation = row.relation(request.space());
     SegmentIndex index = new SegmentIndex(relation.name());
-    if (!index.isComplete(connection)) {
+    KeyRange.Segment segment = request.range().segment();
+    if (segment == null || !index.isComplete(connection)) {
       return null;
     }
-    int[] buckets = SegmentIndexer.buckets(request.range().segment());
+    int[] buckets = SegmentIndexer.buckets(segment);
     ByteBuffer bucketBytes = ByteBuffer.allocate(buckets.length);
     Arrays.stream(buckets).forEach(bucket -> bucketBytes.put((byte) bucket));
     PreparedStatement select =
@@ -112,14 +118,15 @@ final class RangeReads {
     private final byte[] from;
 
     /** Exclusive; null if unbounded. */
-    private final byte[] to;
+    private final byte @Nullable [] to;
 
     private final boolean backwards;
 
     /** The parallel scan segment to filter by, or null. */
-    private final KeyRange.Segment segment;
+    private final KeyRange.@Nullable Segment segment;
 
-    private Bounds(byte[] from, byte[] to, boolean backwards, KeyRange.Segment segment) {
+    private Bounds(
+        byte[] from, byte @Nullable [] to, boolean backwards, KeyRange.@Nullable Segment segment) {
       this.from = from;
       this.to = to;
       this.backwards = backwards;

@@ -3,6 +3,7 @@ package io.stillpoint.sqlite.storage;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locates a space in a relation (a SQLite table) and builds the SQL to access it. The items and
@@ -45,7 +46,7 @@ public record Relation(String name, int prefix) {
   }
 
   /** Returns the exclusive upper bound of the space's keys, or null if there is none. */
-  public byte[] upperBound() {
+  public byte @Nullable [] upperBound() {
     return prefix == NO_PREFIX ? null : new byte[] {(byte) (prefix + 1)};
   }
 

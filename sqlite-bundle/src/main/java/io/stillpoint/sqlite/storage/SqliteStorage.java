@@ -185,7 +185,10 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return segments.read(
         request,
         deadline,
-        () -> database.submitRangeRead(c -> ranges.indexedPage(c, request), deadline),
+        () ->
+            database
+                .submitRangeRead(c -> ranges.indexedPage(c, request), deadline)
+                .thenApply(page -> page.orElse(null)),
         () -> database.submitRangeRead(c -> ranges.page(c, request), deadline));
   }
 
@@ -239,11 +242,11 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   private TableOperations.Result<Boolean> loadChunk(
       Connection connection, TableRevision planned, int space, List<Entry> entries)
       throws SQLException {
-    TableRow row = catalog.current(planned.table());
-    CommitOutcome.Stale stale = planned.fence(row == null ? null : row.table());
+    CommitOutcome.Stale stale = catalog.fence(planned);
     if (stale != null) {
       return TableOperations.Result.rejected(stale.exception());
     }
+    TableRow row = catalog.require(planned.table());
     Relation relation = row.relation(space);
     for (Entry entry : entries) {
       if (space == Spaces.ITEMS) {

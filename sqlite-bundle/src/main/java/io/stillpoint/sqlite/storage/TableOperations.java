@@ -22,20 +22,29 @@ import java.util.Set;
  */
 final class TableOperations {
   /** Either an operation's value or the exception that rejects it. */
-  record Result<T>(T value, StorageException rejection) {
+  sealed interface Result<T> {
     static <T> Result<T> of(T value) {
-      return new Result<>(value, null);
+      return new Accepted<>(value);
     }
 
     static <T> Result<T> rejected(StorageException rejection) {
-      return new Result<>(null, rejection);
+      return new Rejected<>(rejection);
     }
 
-    T orThrow() {
-      if (rejection != null) {
-        throw rejection;
-      }
+    T orThrow();
+  }
+
+  private record Accepted<T>(T value) implements Result<T> {
+    @Override
+    public T orThrow() {
       return value;
+    }
+  }
+
+  private record Rejected<T>(StorageException rejection) implements Result<T> {
+    @Override
+    public T orThrow() {
+      throw rejection;
     }
   }
 

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table's row in the catalog.
@@ -35,7 +36,7 @@ public record TableRow(long number, StoredTable table) {
   }
 
   /** Reads a table's row from the database by name. Returns null if there is none. */
-  public static TableRow find(Connection connection, String account, String name)
+  public static @Nullable TableRow find(Connection connection, String account, String name)
       throws SQLException {
     String sql = SELECT + " WHERE account = ? AND name = ?";
     return connection.find(sql, TableRow::of, account, name).orElse(null);

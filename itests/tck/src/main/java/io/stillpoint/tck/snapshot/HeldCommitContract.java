@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.tck.harness.CommitHold;
 import io.stillpoint.tck.harness.ContractAssertions;
 import java.time.Duration;
@@ -80,7 +81,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
     } catch (TimeoutException e) {
       throw ContractAssertions.violation("CONF-2/held-commit", rule, "timed out", e);
     } catch (ExecutionException e) {
-      throw ContractAssertions.violation("CONF-2/held-commit", rule, e.getCause(), e);
+      throw ContractAssertions.violation("CONF-2/held-commit", rule, Failures.cause(e), e);
     }
   }
 

@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractTest;
@@ -109,7 +110,7 @@ public abstract class LinearizabilityContract extends ContractTest {
       call.complete(new Outcome.Ok(entries.stream().map(LinearizabilityContract::image).toList()));
       IntStream.range(0, keys.size()).forEach(i -> seen.put(keys.get(i), entries.get(i)));
     } catch (TransientException e) {
-      call.complete(new Outcome.NotApplied(e.getMessage()));
+      call.complete(new Outcome.NotApplied(Failures.message(e)));
     }
   }
 

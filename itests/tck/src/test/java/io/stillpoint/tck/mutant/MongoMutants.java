@@ -139,7 +139,7 @@ final class MongoMutants {
                 "batch ignores its group's changes",
                 COMMITS + "groupsQueuedBatchesAndIsolatesTheirFailures",
                 "DDB-11/within-group")
-            .edit(WRITE_SET, "return changed.containsKey(id)", "return false"),
+            .edit(WRITE_SET, "if (changed.containsKey(id)) { return changed.get(id); }", ""),
         mutant(
                 "no read barrier",
                 COMMITS + "needsMajorityForWritesAndConsistentReads",

@@ -3,6 +3,7 @@ package io.stillpoint.engine.admin;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -43,5 +44,5 @@ public interface ChangeGuard {
    * @throws AdminException if the answer is unavailable now
    */
   Optional<String> verify(
-      String instance, String location, StorageEngine storage, CoordinationStore store);
+      String instance, String location, StorageEngine storage, @Nullable CoordinationStore store);
 }

@@ -12,6 +12,7 @@ import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -44,22 +45,22 @@ public final class HttpComponent {
   private final BundleContext context;
   private final ServiceRegistration<Endpoint> registration;
   private final ConfigurationStatus status;
-  private volatile HttpServer server;
+  private volatile @Nullable HttpServer server;
 
   /** The error from the latest configuration attempt, or null if it succeeded. */
-  private String problem;
+  private @Nullable String problem;
 
   /** Null until the engine has read the access keys. It is kept while the engine restarts. */
-  private SignaturePolicy policy;
+  private @Nullable SignaturePolicy policy;
 
   /** The latest configuration if its address is waiting for an access key; otherwise null. */
-  private Map<String, Object> awaitingKey;
+  private @Nullable Map<String, Object> awaitingKey;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policy = ReferencePolicy.DYNAMIC,
       policyOption = ReferencePolicyOption.GREEDY)
-  private volatile RequestHandler handler;
+  private volatile @Nullable RequestHandler handler;
 
   @Activate
   public HttpComponent(BundleContext context, Map<String, Object> configuration) {
@@ -147,8 +148,8 @@ public final class HttpComponent {
         }
         return;
       }
-      listen(requested);
-      LOG.info("The DynamoDB API listens on {}.", server.address());
+      HttpServer started = listen(requested);
+      LOG.info("The DynamoDB API listens on {}.", started.address());
     } catch (IllegalArgumentException | BindException e) {
       problem = e.getMessage();
       if (server == null) {
@@ -173,20 +174,23 @@ public final class HttpComponent {
   }
 
   /** Replaces the listener. After a failure, the previous address is still served. */
-  private void listen(Settings requested) throws BindException {
+  private HttpServer listen(Settings requested) throws BindException {
     HttpServer previous = server;
     if (previous == null || previous.address().getPort() != requested.port()) {
-      server = new HttpServer(requested, () -> handler);
+      HttpServer started = new HttpServer(requested, () -> handler);
+      server = started;
       if (previous != null) {
         previous.close();
       }
-      return;
+      return started;
     }
     // A wildcard address cannot share a port with another address.
     server = null;
     previous.close();
     try {
-      server = new HttpServer(requested, () -> handler);
+      HttpServer started = new HttpServer(requested, () -> handler);
+      server = started;
+      return started;
     } catch (BindException e) {
       server = new HttpServer(previous.settings(), () -> handler);
       throw e;

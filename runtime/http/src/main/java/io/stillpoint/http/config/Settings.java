@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated configuration of the HTTP endpoint.
@@ -39,7 +40,7 @@ public record Settings(
     String region,
     int threads,
     Limits limits,
-    TlsFiles tls,
+    @Nullable TlsFiles tls,
     Set<String> corsOrigins) {
   /** The PID of the configuration. */
   public static final String PID = "io.stillpoint.http";
@@ -143,7 +144,7 @@ public record Settings(
         inLowerCase(values.get(CORS_ORIGINS)));
   }
 
-  private static TlsFiles parseTls(SettingValues values, Path dataFolder) {
+  private static @Nullable TlsFiles parseTls(SettingValues values, Path dataFolder) {
     String certificate = values.get(TLS_CERTIFICATE);
     String key = values.get(TLS_KEY);
     if (certificate.isEmpty() != key.isEmpty()) {

@@ -7,6 +7,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.request.Response;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets web pages of the given origins call the API, following the CORS protocol of the Fetch
@@ -21,7 +22,7 @@ public record Cors(Set<String> origins) {
   private static final int PREFLIGHT_CACHE_SECONDS = 600;
 
   /** Returns the refusal of a request from an origin that is not listed, and otherwise null. */
-  public DirectResponse refusal(HttpRequest request) {
+  public @Nullable DirectResponse refusal(HttpRequest request) {
     if (origins.containsAll(request.headers().getAll(HttpHeaderNames.ORIGIN))) {
       return null;
     }
@@ -32,7 +33,7 @@ public record Cors(Set<String> origins) {
   }
 
   /** Returns the response to a preflight from a listed origin, and otherwise null. */
-  public DirectResponse preflight(HttpRequest request) {
+  public @Nullable DirectResponse preflight(HttpRequest request) {
     return isPreflight(request) && allowedOrigin(request) != null
         ? new DirectResponse(new Response(200, Bytes.EMPTY), MediaType.NONE, false)
         : null;
@@ -61,7 +62,7 @@ public record Cors(Set<String> origins) {
     return lines + "Access-Control-Max-Age: " + PREFLIGHT_CACHE_SECONDS + "\r\n";
   }
 
-  private String allowedOrigin(HttpRequest request) {
+  private @Nullable String allowedOrigin(HttpRequest request) {
     String origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
     return origins.contains(origin) ? origin : null;
   }

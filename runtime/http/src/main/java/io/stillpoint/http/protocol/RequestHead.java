@@ -11,6 +11,7 @@ import io.netty.util.AsciiString;
 import io.stillpoint.engine.request.ApiOperation;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a request's line and headers. HTTP framing and the Host header are checked first; the
@@ -56,13 +57,14 @@ public final class RequestHead {
   }
 
   /** Returns the response to send directly, or null if the request should go to the engine. */
-  public static DirectResponse check(
+  public static @Nullable DirectResponse check(
       HttpRequest request, Predicate<String> hosts, Supplier<DirectResponse> health) {
     DirectResponse response = directResponse(request, hosts, health);
-    return request.method().equals(HttpMethod.HEAD) ? response.withoutBody() : response;
+    boolean omitsBody = request.method().equals(HttpMethod.HEAD);
+    return response != null && omitsBody ? response.withoutBody() : response;
   }
 
-  private static DirectResponse directResponse(
+  private static @Nullable DirectResponse directResponse(
       HttpRequest request, Predicate<String> hosts, Supplier<DirectResponse> health) {
     HttpHeaders headers = request.headers();
     DirectResponse response = checkHttp(request, headers);
@@ -94,7 +96,7 @@ public final class RequestHead {
         && target.startsWith(known == null ? ApiOperation.TARGET_PREFIX : known.targetPrefix());
   }
 
-  private static DirectResponse checkHttp(HttpRequest request, HttpHeaders headers) {
+  private static @Nullable DirectResponse checkHttp(HttpRequest request, HttpHeaders headers) {
     if (request.protocolVersion().majorVersion() != 1) {
       return DirectResponse.badHttp(505, "Only HTTP/1.1 and HTTP/1.0 are supported.");
     }
@@ -110,7 +112,7 @@ public final class RequestHead {
     return null;
   }
 
-  private static DirectResponse checkHost(
+  private static @Nullable DirectResponse checkHost(
       HttpRequest request, HttpHeaders headers, Predicate<String> hosts) {
     String host = headers.get(HttpHeaderNames.HOST);
     if (host == null) {
@@ -146,7 +148,7 @@ public final class RequestHead {
   /**
    * Returns the authority of an absolute-form target (RFC 9112, 3.2.2), or null for other forms.
    */
-  private static String authority(String uri) {
+  private static @Nullable String authority(String uri) {
     if (!uri.regionMatches(true, 0, "http://", 0, 7)) {
       return null;
     }

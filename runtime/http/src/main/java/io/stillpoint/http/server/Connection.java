@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +52,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final ArrayDeque<Object> deferred = new ArrayDeque<>();
 
   /** The request being received, or null between requests. */
-  private InboundRequest inbound;
+  private @Nullable InboundRequest inbound;
 
   /** The number of requests that await their response. */
   private int unanswered;
@@ -153,7 +154,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         inbound.onContent(content);
       }
       if (inbound != null && inbound.isComplete()) {
-        completeRequest();
+        completeRequest(inbound);
       }
     } finally {
       processing = false;
@@ -167,8 +168,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Queues the completed request, then responds directly or dispatches it to the engine. */
-  private void completeRequest() {
-    InboundRequest request = inbound;
+  private void completeRequest(InboundRequest request) {
     inbound = null;
     Exchange exchange = request.finish();
     exchange.receivedNanos = System.nanoTime();
@@ -354,7 +354,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     processing = true;
     inbound.abort(DirectResponse.badHttp(408, "The request did not arrive in time."));
-    completeRequest();
+    completeRequest(inbound);
     processing = false;
     sendReady();
     responses.flush();

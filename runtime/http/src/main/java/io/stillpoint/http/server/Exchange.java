@@ -61,6 +61,15 @@ final class Exchange extends AtomicReference<Response>
     this.id = id;
   }
 
+  /** Returns the response. Call this only once it has been supplied. */
+  Response response() {
+    Response response = get();
+    if (response == null) {
+      throw new IllegalStateException("request " + id + " has no response yet");
+    }
+    return response;
+  }
+
   String id() {
     return id;
   }

@@ -10,6 +10,7 @@ import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.config.TlsFiles;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.net.Client;
 import io.stillpoint.support.net.ConnectionLimiter;
 import io.stillpoint.support.net.Evictions;
@@ -26,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +60,7 @@ public final class HttpServer implements AutoCloseable {
   private final Channel listener;
   private volatile Settings settings;
   private volatile HostNames hostNames;
-  private volatile ReloadingTls tls;
+  private volatile @Nullable ReloadingTls tls;
   private volatile boolean stopping;
 
   /**
@@ -97,11 +99,11 @@ public final class HttpServer implements AutoCloseable {
     FastThreadLocal.removeAll();
   }
 
-  private static ReloadingTls loadTls(TlsFiles files) throws BindException {
+  private static @Nullable ReloadingTls loadTls(@Nullable TlsFiles files) throws BindException {
     try {
       return files == null ? null : new ReloadingTls(files.certificate(), files.key());
     } catch (IOException e) {
-      throw new BindException(e.getMessage(), e);
+      throw new BindException(Failures.message(e), e);
     }
   }
 
@@ -196,7 +198,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /** Returns null for plain HTTP. */
-  ReloadingTls tls() {
+  @Nullable ReloadingTls tls() {
     return tls;
   }
 

@@ -18,6 +18,7 @@ import io.stillpoint.http.protocol.RequestHead;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.net.Client;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles one request from its headers and body chunks.
@@ -32,11 +33,11 @@ final class InboundRequest {
   private final Exchange exchange;
   private final HttpServer server;
   private final Limits limits;
-  private DirectResponse directResponse;
-  private String operation;
-  private String host;
+  private @Nullable DirectResponse directResponse;
+  private String operation = "";
+  private @Nullable String host;
   private String address;
-  private HttpEnvelope envelope;
+  private @Nullable HttpEnvelope envelope;
   private final BodyBuffer body;
   private long contentLength;
   private long received;
@@ -88,7 +89,7 @@ final class InboundRequest {
   }
 
   /** Returns a refusal or the response to a preflight, or null to continue. */
-  private DirectResponse checkOrigin(Cors cors, HttpRequest request) {
+  private @Nullable DirectResponse checkOrigin(Cors cors, HttpRequest request) {
     DirectResponse refusal = cors.refusal(request);
     if (refusal == null) {
       return cors.preflight(request);
@@ -145,7 +146,7 @@ final class InboundRequest {
   }
 
   /** Returns the engine's rejection of the headers, or null if the body is worth buffering. */
-  private DirectResponse checkBeforeBuffering() {
+  private @Nullable DirectResponse checkBeforeBuffering() {
     RequestHandler handler = server.handler();
     Response rejection = handler == null ? null : handler.checkHeaders(request());
     return rejection == null ? null : new DirectResponse(rejection, exchange.type, false);
@@ -191,7 +192,7 @@ final class InboundRequest {
   }
 
   /** Returns the response to send without calling the engine, or null to dispatch the request. */
-  DirectResponse directResponse() {
+  @Nullable DirectResponse directResponse() {
     return directResponse;
   }
 

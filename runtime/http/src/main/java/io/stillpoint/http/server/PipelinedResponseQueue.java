@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.stillpoint.engine.request.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queues a connection's exchanges and writes their responses in request order, as HTTP pipelining
@@ -81,7 +82,7 @@ final class PipelinedResponseQueue {
   }
 
   /** Returns the oldest exchange if it is still waiting for the engine, or null otherwise. */
-  Exchange oldestAwaitingEngine() {
+  @Nullable Exchange oldestAwaitingEngine() {
     Exchange head = pending.peek();
     return head == null || head.get() != null ? null : head;
   }
@@ -96,7 +97,7 @@ final class PipelinedResponseQueue {
     while (exchange != null && exchange.ready) {
       pending.poll();
       boolean close = !exchange.keepAlive || (last && pending.isEmpty());
-      Response response = exchange.get();
+      Response response = exchange.response();
       if (response.coding() != null) {
         exchange.extraHeaders += "Content-Encoding: " + response.coding() + "\r\n";
       }
@@ -182,7 +183,7 @@ final class PipelinedResponseQueue {
   /** Replaces a request's reservations with those of its response. */
   void onReady(Exchange exchange) {
     exchange.ready = true;
-    Response response = exchange.get();
+    Response response = exchange.response();
     if (exchange.released) {
       // The connection has closed.
       response.release();
@@ -209,8 +210,8 @@ final class PipelinedResponseQueue {
       exchange.released = true;
       budget.addBytes(-exchange.reservedBytes);
       if (exchange.ready) {
-        budget.addUnread(-exchange.get().body().length());
-        exchange.get().release();
+        budget.addUnread(-exchange.response().body().length());
+        exchange.response().release();
       }
     }
   }

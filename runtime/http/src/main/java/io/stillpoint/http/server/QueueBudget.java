@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the in-flight requests and buffered bytes of all connections. Thread-safe.
@@ -59,7 +60,7 @@ final class QueueBudget {
    * Returns the other unfinished body that has stalled for longest, or null. Bodies below half of
    * the average size are spared, so that a few huge ones cannot displace slow, ordinary ones.
    */
-  private BodyBuffer victimFor(BodyBuffer body, long size) {
+  private @Nullable BodyBuffer victimFor(BodyBuffer body, long size) {
     long total = size;
     int count = 1;
     for (BodyBuffer other : unfinished) {

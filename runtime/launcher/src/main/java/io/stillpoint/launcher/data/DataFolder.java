@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's data folder, locked by this process from {@link #open} until {@link #close}. Databases
@@ -34,7 +35,7 @@ public final class DataFolder implements AutoCloseable {
   private final FolderLock lock;
 
   /** Null if the folder is not temporary. */
-  private final TempFolderKeepAlive keepAlive;
+  private final @Nullable TempFolderKeepAlive keepAlive;
 
   private DataFolder(Path root, boolean temporary, FolderLock lock) {
     this.root = root;

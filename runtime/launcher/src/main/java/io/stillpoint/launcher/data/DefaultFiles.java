@@ -2,6 +2,7 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ServerKeys;
 import java.io.IOException;
@@ -71,7 +72,7 @@ public final class DefaultFiles {
         ServerKeys.home(settings).equals(DEFAULT_HOME)
             || settings.keySet().stream()
                 .anyMatch(
-                    key -> ServerKeys.placesTables(key) && settings.get(key).equals(DEFAULT_HOME));
+                    key -> ServerKeys.placesTables(key) && DEFAULT_HOME.equals(settings.get(key)));
     if (used && definitions(etc, DEFAULT_HOME).isEmpty()) {
       if (!writable) {
         throw new LaunchException(
@@ -106,7 +107,7 @@ public final class DefaultFiles {
       unreadable = e;
     }
     if (pids.isEmpty() && unreadable != null) {
-      throw new LaunchException(ExitStatus.STORAGE, unreadable.getMessage());
+      throw new LaunchException(ExitStatus.STORAGE, Failures.message(unreadable));
     }
     return pids;
   }
@@ -140,7 +141,7 @@ public final class DefaultFiles {
       }
       return read(etc.resolve(SERVER_FILE));
     } catch (IOException e) {
-      throw new LaunchException(ExitStatus.STORAGE, e.getMessage());
+      throw new LaunchException(ExitStatus.STORAGE, Failures.message(e));
     }
   }
 

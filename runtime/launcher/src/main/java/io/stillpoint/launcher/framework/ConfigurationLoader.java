@@ -2,12 +2,14 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.ConfigurationFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
@@ -34,7 +36,7 @@ public final class ConfigurationLoader implements BundleActivator {
   private final Path etc;
 
   /** Why loading was abandoned, or null. The framework only logs what a listener throws. */
-  private volatile IOException failure;
+  private volatile @Nullable IOException failure;
 
   public ConfigurationLoader(Path etc) {
     this.etc = etc;
@@ -66,7 +68,7 @@ public final class ConfigurationLoader implements BundleActivator {
   /** Throws if a file other than an instance's was not loaded. Call it once the bundles run. */
   void requireLoaded() throws LaunchException {
     if (failure != null) {
-      throw new LaunchException(ExitStatus.STORAGE, failure.getMessage());
+      throw new LaunchException(ExitStatus.STORAGE, Failures.message(failure));
     }
   }
 
@@ -101,7 +103,7 @@ public final class ConfigurationLoader implements BundleActivator {
           .getMethod("update", Dictionary.class)
           .invoke(configuration, FrameworkUtil.asDictionary(file.properties(etc)));
     } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-      Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
+      Throwable cause = e instanceof InvocationTargetException ? Failures.cause(e) : e;
       throw new IOException(path + " cannot be loaded: " + cause.getMessage(), cause);
     }
   }

@@ -2,6 +2,7 @@ package io.stillpoint.launcher.framework;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Constants;
@@ -18,7 +19,7 @@ final class FrameworkMonitor implements SynchronousBundleListener {
 
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch stopping = new CountDownLatch(1);
-  private volatile Start latest;
+  private volatile @Nullable Start latest;
 
   private record Start(Bundle bundle, Thread thread) {}
 

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -336,7 +337,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   /** Returns the home instance's reason in a property that lists {@code NAME: REASON}, or "". */
-  private String aboutHome(ServiceReference<?> instances, String property) {
+  private String aboutHome(@Nullable ServiceReference<?> instances, String property) {
     String prefix = home + ": ";
     return instances != null && instances.getProperty(property) instanceof String[] entries
         ? Stream.of(entries)
@@ -377,7 +378,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
             "the HTTP endpoint, which is " + status + withReason(reason));
   }
 
-  private ServiceReference<?> find(String type, String filter) {
+  private @Nullable ServiceReference<?> find(@Nullable String type, @Nullable String filter) {
     try {
       ServiceReference<?>[] references = context.getAllServiceReferences(type, filter);
       return references == null ? null : references[0];

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -31,7 +32,7 @@ public final class StartupProgress {
   private final Optional<Duration> limit;
   private final Consumer<String> terminal;
   private final long startNanos = System.nanoTime();
-  private ServiceRegistration<?> registration;
+  private @Nullable ServiceRegistration<?> registration;
   private String reported = "";
   private long reportedSeconds;
 

@@ -106,7 +106,7 @@ public final class ServerLog {
    */
   public void startAudit(Map<String, String> settings) {
     ch.qos.logback.classic.Logger logger = context.getLogger(AuditEvent.LOGGER);
-    AuditAppender appender = new AuditAppender(logger, terminal, file.getParent(), settings);
+    AuditAppender appender = new AuditAppender(logger, terminal, file.resolveSibling(""), settings);
     appender.start();
     logger.addAppender(appender);
     logger.setAdditive(false);

@@ -12,6 +12,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints each warning or error as one line on the terminal. Output is buffered until {@link #open},
@@ -21,16 +22,16 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
   private static final int MAX_BUFFERED = 100;
 
   private final Terminal terminal;
-  private final Encoder<ILoggingEvent> json;
+  private final @Nullable Encoder<ILoggingEvent> json;
   private final List<String> buffered = new ArrayList<>();
-  private String firstError;
+  private @Nullable String firstError;
   private boolean open;
 
   /**
    * Creates an appender. Unless {@code json} is null, it prints all events with that encoder, for a
    * log collector.
    */
-  TerminalAppender(Terminal terminal, Encoder<ILoggingEvent> json) {
+  TerminalAppender(Terminal terminal, @Nullable Encoder<ILoggingEvent> json) {
     this.json = json;
     this.terminal = terminal;
   }
@@ -43,7 +44,7 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
   }
 
   /** Returns the text of the first error, or null. */
-  synchronized String firstError() {
+  synchronized @Nullable String firstError() {
     return firstError;
   }
 

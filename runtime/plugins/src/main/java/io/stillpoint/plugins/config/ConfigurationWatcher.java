@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.ConfigurationFiles;
 import io.stillpoint.plugins.config.Configurations.Running;
 import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -29,6 +30,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -207,7 +209,8 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     }
     for (Reading reading : List.copyOf(updates.keySet())) {
       if (!pending.contains(reading)) {
-        updates.remove(reading).close();
+        Lookups.require(updates, reading).close();
+        updates.remove(reading);
       }
     }
     return problems;
@@ -246,7 +249,8 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
    *
    * @param running null for a new file
    */
-  private Optional<String> apply(Running running, ConfigurationFile file) throws IOException {
+  private Optional<String> apply(@Nullable Running running, ConfigurationFile file)
+      throws IOException {
     Optional<String> problem = Optional.empty();
     ConfigurationFile old = running == null ? null : running.file();
     if (file.pid().equals(ServerKeys.PID)) {

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -51,8 +52,8 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
         .forEach(key -> values.put(key, properties.get(key).toString().strip()));
     String name = Path.of(URI.create(values.remove(URI_PROPERTY))).getFileName().toString();
     values.remove(ConfigurationAdmin.SERVICE_FACTORYPID);
-    String pid = values.remove(Constants.SERVICE_PID);
-    return new Running(configuration, pid, new ConfigurationFile(name, values));
+    values.remove(Constants.SERVICE_PID);
+    return new Running(configuration, configuration.getPid(), new ConfigurationFile(name, values));
   }
 
   /** Applies a file, and returns its configuration. */
@@ -106,7 +107,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
     return status(pid).map(status -> (String) status.getProperty(ConfigurationStatus.PROBLEM));
   }
 
-  <S> List<ServiceReference<S>> services(Class<S> type, String filter) {
+  <S> List<ServiceReference<S>> services(Class<S> type, @Nullable String filter) {
     try {
       return List.copyOf(context.getServiceReferences(type, filter));
     } catch (InvalidSyntaxException e) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.Configuration;
@@ -52,12 +53,12 @@ final class InstanceUpdate implements AutoCloseable {
   private final Deadline quiet = Deadline.after(QUIET_TRIAL);
 
   /** Null unless a trial is running. */
-  private Configuration trial;
+  private @Nullable Configuration trial;
 
   private boolean trialConnects;
 
   /** Why the update has failed for good, or null. */
-  private String failure;
+  private @Nullable String failure;
 
   InstanceUpdate(
       Configurations configurations,
@@ -102,7 +103,7 @@ final class InstanceUpdate implements AutoCloseable {
         trial = configurations.startTrial(file, !connects);
         trialConnects = connects;
       }
-      Optional<String> obstacle = checkTrial();
+      Optional<String> obstacle = checkTrial(trial);
       if (obstacle.isPresent()) {
         return obstacle.filter(text -> !text.isEmpty());
       }
@@ -119,7 +120,7 @@ final class InstanceUpdate implements AutoCloseable {
   }
 
   /** Returns empty if the trial has passed, and otherwise the reason, which may be blank. */
-  private Optional<String> checkTrial() throws IOException {
+  private Optional<String> checkTrial(Configuration trial) throws IOException {
     String filter = "(" + Constants.SERVICE_PID + "=" + trial.getPid() + ")";
     ServiceReference<StorageEngine> storage =
         configurations.services(StorageEngine.class, filter).stream().findAny().orElse(null);

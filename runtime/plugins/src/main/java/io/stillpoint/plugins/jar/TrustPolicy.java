@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which jars may be installed, according to {@code etc/stillpoint.cfg} (RT-8).
@@ -122,7 +123,7 @@ public final class TrustPolicy {
   }
 
   /** Returns why the jar is not fully signed with a trusted certificate, or null if it is. */
-  private String signatureProblem(Path file) {
+  private @Nullable String signatureProblem(Path file) {
     try (JarFile jar = new JarFile(file.toFile(), true)) {
       JarSigners reader = new JarSigners(jar);
       for (JarEntry entry : reader.signableEntries()) {

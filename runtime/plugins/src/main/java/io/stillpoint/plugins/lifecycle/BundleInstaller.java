@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
@@ -43,7 +44,7 @@ final class BundleInstaller {
     this.jars = jars;
   }
 
-  /** A bundle change. Returns null if there was nothing to do. */
+  /** A bundle change. */
   @FunctionalInterface
   private interface Action {
     PluginChange run() throws RejectedJarException, BundleException, InterruptedException;
@@ -114,12 +115,12 @@ final class BundleInstaller {
    *
    * @param expected the bundle that the jar must match, or null for any
    */
-  PluginChange update(PluginJar jar, boolean discard, Bundle expected)
+  PluginChange update(PluginJar jar, boolean discard, @Nullable Bundle expected)
       throws RejectedJarException, BundleException, InterruptedException {
     return applyAndPersist(
         jar,
         () -> requireUpdatable(jar, discard, expected),
-        () -> replace(jar, framework.find(jar.symbolicName())));
+        () -> replace(jar, requireInstalled(jar)));
   }
 
   @FunctionalInterface
@@ -143,7 +144,7 @@ final class BundleInstaller {
         });
   }
 
-  /** Runs an action, and deletes the private copy of the jar if it fails or changes nothing. */
+  /** Runs an action, and deletes the private copy of the jar if it fails. */
   private PluginChange deleteCopyIfUnused(PluginJar jar, Action action)
       throws RejectedJarException, BundleException, InterruptedException {
     PluginChange change = null;
@@ -186,7 +187,7 @@ final class BundleInstaller {
    *
    * @return null if the same content is already installed
    */
-  PluginChange deploy(Path file)
+  @Nullable PluginChange deploy(Path file)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     jars.folders().deploy().requireSafePermissions(file);
     PluginJar jar = jars.copyTrusted(file);
@@ -209,7 +210,7 @@ final class BundleInstaller {
    *
    * @return null if there was nothing to do
    */
-  PluginChange undeploy(String symbolicName)
+  @Nullable PluginChange undeploy(String symbolicName)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     Bundle bundle = framework.find(symbolicName);
     if (bundle == null) {
@@ -220,12 +221,13 @@ final class BundleInstaller {
       return uninstall(bundle, false, false);
     }
     PluginJar jar = jars.copy(shipped);
+    if (jars.isInstalled(bundle, jar)) {
+      jars.delete(jar.file());
+      return null;
+    }
     return deleteCopyIfUnused(
         jar,
         () -> {
-          if (jars.isInstalled(bundle, jar)) {
-            return null;
-          }
           requireNoDataLoss(bundle, false, "an update loses them permanently");
           return replace(jar, bundle);
         });
@@ -237,7 +239,7 @@ final class BundleInstaller {
    *
    * @return null if the bundle is no longer installed
    */
-  PluginChange restoreJar(String symbolicName) throws RejectedJarException, IOException {
+  @Nullable PluginChange restoreJar(String symbolicName) throws RejectedJarException, IOException {
     Bundle bundle = framework.find(symbolicName);
     if (bundle == null) {
       return null;
@@ -256,19 +258,24 @@ final class BundleInstaller {
         "It is still running, and its jar was restored to deploy/.");
   }
 
-  private void requireUpdatable(PluginJar jar, boolean discard, Bundle expected)
+  private void requireUpdatable(PluginJar jar, boolean discard, @Nullable Bundle expected)
       throws RejectedJarException {
     Bundle bundle = toUpdate(jar, expected);
     checkRequirements(jar);
     requireNoDataLoss(bundle, discard, "an update loses them permanently");
   }
 
-  private Bundle toUpdate(PluginJar jar, Bundle expected) throws RejectedJarException {
+  private Bundle requireInstalled(PluginJar jar) throws RejectedJarException {
     Bundle bundle = framework.find(jar.symbolicName());
     if (bundle == null) {
       throw new RejectedJarException(
           "No bundle " + jar.symbolicName() + " is installed; use backend:install to install it.");
     }
+    return bundle;
+  }
+
+  private Bundle toUpdate(PluginJar jar, @Nullable Bundle expected) throws RejectedJarException {
+    Bundle bundle = requireInstalled(jar);
     if (expected != null && expected != bundle) {
       throw new RejectedJarException(
           "The jar file of "

@@ -244,8 +244,9 @@ final class BundleLifecycle {
     void drain() throws InterruptedException {
       journal.step(Step.DRAIN);
       Deadline deadline = Deadline.after(DRAIN_TIMEOUT);
-      for (String instance : instances) {
-        int remaining = suspensions.get(instance).drain(deadline);
+      for (Map.Entry<String, Suspension> suspended : suspensions.entrySet()) {
+        String instance = suspended.getKey();
+        int remaining = suspended.getValue().drain(deadline);
         if (remaining > 0) {
           LOG.warn(
               "{} calls on the backend instance '{}' did not finish within {} s; stopping its"

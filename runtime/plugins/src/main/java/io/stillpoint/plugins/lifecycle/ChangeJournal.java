@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the steps and outcomes of the latest changes. Thread safe; one change runs at a time.
@@ -25,13 +26,17 @@ final class ChangeJournal {
   private static final class Entry {
     final Instant startedAt = Instant.now();
     final List<Step> steps = new ArrayList<>(List.of(Step.VERIFY));
-    String title;
+    final String title;
     Outcome outcome = Outcome.RUNNING;
     String message = "";
     boolean rolledBack;
     Duration pause = Duration.ZERO;
     int parked;
     int aborted;
+
+    Entry(String title) {
+      this.title = title;
+    }
 
     PluginActivity view() {
       return new PluginActivity(
@@ -44,8 +49,7 @@ final class ChangeJournal {
       entries.removeLast();
     }
     begun++;
-    entries.addFirst(new Entry());
-    entries.getFirst().title = title;
+    entries.addFirst(new Entry(title));
   }
 
   /** Records that a step begins. A rollback counts as one step, whatever it repeats. */
@@ -69,7 +73,7 @@ final class ChangeJournal {
   }
 
   /** Ends the change, or forgets it if it did nothing but check. The result may be null. */
-  synchronized void succeed(PluginChange change) {
+  synchronized void succeed(@Nullable PluginChange change) {
     if (entries.getFirst().steps.size() == 1) {
       entries.removeFirst();
     } else if (change == null) {

@@ -3,6 +3,7 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.support.concurrent.Lookups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +52,7 @@ final class DeployWatcher {
    * @param deployed whether that bundle was installed from this path, even if a rejected jar has
    *     overwritten the file since
    */
-  private record Processed(FileStamp stamp, String symbolicName, boolean deployed) {}
+  private record Processed(@Nullable FileStamp stamp, String symbolicName, boolean deployed) {}
 
   /**
    * Applies the detected changes. Each event method returns an error message, or an empty string on
@@ -89,7 +91,9 @@ final class DeployWatcher {
     observed.keySet().retainAll(present);
     for (Path file : List.copyOf(processed.keySet())) {
       if (!present.contains(file) && !Files.exists(file)) {
-        onRemoved(file, processed.remove(file), present);
+        Processed removed = Lookups.require(processed, file);
+        processed.remove(file);
+        onRemoved(file, removed, present);
       }
     }
   }
@@ -119,9 +123,11 @@ final class DeployWatcher {
     if (stablePolls == 0 || (name.isEmpty() && stablePolls < INCOMPLETE_JAR_POLLS)) {
       return;
     }
-    boolean wasDeployed = before != null && before.deployed();
     processed.put(
-        file, new Processed(stamp, wasDeployed ? before.symbolicName() : name, wasDeployed));
+        file,
+        before != null && before.deployed()
+            ? new Processed(stamp, before.symbolicName(), true)
+            : new Processed(stamp, name, false));
     String problem = deployer.onAdded(file);
     if (problem.isEmpty()) {
       processed.put(file, new Processed(stamp, name, true));

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.plugins.jar.BundleFile;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -77,7 +79,7 @@ final class FrameworkOperations {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof BundleException thrown
           ? thrown
-          : new BundleException(e.getCause().toString(), e.getCause());
+          : new BundleException(Failures.cause(e).toString(), Failures.cause(e));
     } catch (InterruptedException e) {
       thread.interrupt();
       Thread.currentThread().interrupt();
@@ -188,7 +190,7 @@ final class FrameworkOperations {
   }
 
   /** Returns the bundle with a symbolic name, or null. */
-  Bundle find(String symbolicName) {
+  @Nullable Bundle find(String symbolicName) {
     for (Bundle bundle : context.getBundles()) {
       if (symbolicName.equals(bundle.getSymbolicName())) {
         return bundle;

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 
 /**
@@ -250,7 +251,8 @@ final class JarStore {
     syncFolder();
   }
 
-  private void deleteIfUnchanged(Map<Path, FileStamp> files, Path except) throws IOException {
+  private void deleteIfUnchanged(Map<Path, FileStamp> files, @Nullable Path except)
+      throws IOException {
     for (Map.Entry<Path, FileStamp> entry : files.entrySet()) {
       if (!entry.getKey().equals(except)
           && entry.getValue().equals(FileStamp.of(entry.getKey()).orElse(null))) {
@@ -268,7 +270,7 @@ final class JarStore {
   }
 
   /** Returns the distribution's jar for a bundle, or null if there is none or it is disabled. */
-  Path shipped(String symbolicName) throws IOException {
+  @Nullable Path shipped(String symbolicName) throws IOException {
     return Files.exists(folders.deploy().removalMarker(symbolicName))
         ? null
         : folders.shipped(symbolicName);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param copies private copies of installed jars; safe to delete while the server is stopped
  * @param bundles the shipped jars, or null if the launcher did not provide the location
  */
-record PluginFolders(Path etc, DeployFolder deploy, Path copies, Path bundles) {
+record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path bundles) {
   private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
 
   /**
@@ -35,15 +36,16 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, Path bundles) {
   static PluginFolders of(BundleContext context) {
     String data = context.getProperty("stillpoint.data");
     Path root = Path.of(data == null ? "stillpoint-data" : data).toAbsolutePath();
+    String bundles = context.getProperty("stillpoint.bundles");
     return new PluginFolders(
         folder(context, "stillpoint.etc", root.resolve("etc")),
         new DeployFolder(folder(context, "stillpoint.deploy", root.resolve("deploy"))),
         folder(context, "stillpoint.cache", root.resolve("cache")).resolve("plugins"),
-        folder(context, "stillpoint.bundles", null));
+        bundles == null ? null : Path.of(bundles));
   }
 
   /** Returns the distribution's jar for a bundle, or null. */
-  Path shipped(String symbolicName) throws IOException {
+  @Nullable Path shipped(String symbolicName) throws IOException {
     if (bundles == null) {
       return null;
     }

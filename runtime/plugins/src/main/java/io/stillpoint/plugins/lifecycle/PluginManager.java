@@ -19,6 +19,7 @@ import io.stillpoint.plugins.jar.TrustPolicy;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,8 +28,8 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
@@ -114,7 +115,7 @@ public final class PluginManager implements Plugins {
     public String onAdded(Path jar) {
       return apply(
           "deploy/" + jar.getFileName() + " was added",
-          () -> installer.deploy(jar),
+          () -> Optional.ofNullable(installer.deploy(jar)),
           " Remove the jar from deploy/: the next server start would load it or fail.");
     }
 
@@ -122,7 +123,7 @@ public final class PluginManager implements Plugins {
     public String onRejectedRemoved(String symbolicName) {
       return apply(
           "the rejected jar of " + symbolicName + " was removed from deploy/",
-          () -> installer.restoreJar(symbolicName),
+          () -> Optional.ofNullable(installer.restoreJar(symbolicName)),
           " The bundle keeps running until the server stops.");
     }
 
@@ -130,20 +131,22 @@ public final class PluginManager implements Plugins {
     public String onRemoved(String symbolicName) {
       return apply(
           "the jar of " + symbolicName + " was removed from deploy/",
-          () -> installer.undeploy(symbolicName),
+          () -> Optional.ofNullable(installer.undeploy(symbolicName)),
           " The bundle keeps running until the server stops.");
     }
 
-    private String apply(String description, Action action, String consequence) {
+    private String apply(
+        String description, Action<Optional<PluginChange>> action, String consequence) {
       try {
-        PluginChange change = runExclusively("Deploy: " + description, action);
+        PluginChange change =
+            runExclusively("Deploy: " + description, action, result -> result).orElse(null);
         if (change != null) {
           String versions = " '" + change.before() + "' to '" + change.after() + "' ";
           audit(description, Result.DONE, (change.bundle() + versions + change.note()).strip());
         }
         return "";
       } catch (AdminException e) {
-        audit(description, Result.FAILED, e.getMessage());
+        audit(description, Result.FAILED, Failures.message(e));
         return e.getMessage() + consequence;
       }
     }
@@ -169,9 +172,8 @@ public final class PluginManager implements Plugins {
   }
 
   @FunctionalInterface
-  private interface Action {
-    PluginChange run()
-        throws RejectedJarException, BundleException, InterruptedException, IOException;
+  private interface Action<T> {
+    T run() throws RejectedJarException, BundleException, InterruptedException, IOException;
   }
 
   private void acquireLock() {
@@ -194,24 +196,35 @@ public final class PluginManager implements Plugins {
   /**
    * Runs an action under the lock, on a thread that a closing shell cannot interrupt. A
    * half-finished change would leave instances stopped.
+   *
+   * @param changeOf finds in the action's result what the journal should report, if anything
    */
-  private PluginChange runExclusively(String title, Action action) {
+  private <T> T runExclusively(
+      String title, Action<T> action, Function<T, Optional<PluginChange>> changeOf) {
     acquireLock();
     try {
       journal.begin(title);
-      PluginChange change =
-          DetachedTask.run("stillpoint-bundles", () -> runTranslatingErrors(action));
-      journal.succeed(change);
-      return change;
+      T result = DetachedTask.run("stillpoint-bundles", () -> runTranslatingErrors(action));
+      journal.succeed(changeOf.apply(result).orElse(null));
+      return result;
     } catch (RuntimeException e) {
-      journal.fail(e instanceof AdminException ? e.getMessage() : "See log/stillpoint.log.");
+      journal.fail(e instanceof AdminException ? Failures.message(e) : "See log/stillpoint.log.");
       throw e;
     } finally {
       changeLock.unlock();
     }
   }
 
-  private static PluginChange runTranslatingErrors(Action action) {
+  private PluginChange runExclusively(String title, Action<PluginChange> action) {
+    return runExclusively(title, action, Optional::of);
+  }
+
+  /** Runs an action that installs, updates or removes nothing. */
+  private <T> T runWithoutChange(String title, Action<T> action) {
+    return runExclusively(title, action, result -> Optional.empty());
+  }
+
+  private static <T> T runTranslatingErrors(Action<T> action) {
     try {
       return action.run();
     } catch (RejectedJarException e) {
@@ -240,25 +253,26 @@ public final class PluginManager implements Plugins {
 
   @Override
   public void stop(String backend) {
-    PluginChange unused =
-        runExclusively(
+    BackendBundle unused =
+        runWithoutChange(
             "Stop " + backend,
             () -> {
-              installer.stop(find(backend).bundle());
-              return null;
+              BackendBundle found = find(backend);
+              installer.stop(found.bundle());
+              return found;
             });
   }
 
   @Override
   public List<String> start(String backend) {
-    PluginChange unused =
-        runExclusively(
+    BackendBundle started =
+        runWithoutChange(
             "Start " + backend,
             () -> {
-              installer.start(find(backend).bundle());
-              return null;
+              BackendBundle found = find(backend);
+              installer.start(found.bundle());
+              return found;
             });
-    BackendBundle started = find(backend);
     List<String> names =
         bundles.configured(started).stream().map(ConfiguredInstance::instance).toList();
     try {
@@ -284,15 +298,8 @@ public final class PluginManager implements Plugins {
 
   @Override
   public PluginSummary inspect(Path file) {
-    AtomicReference<PluginSummary> summary = new AtomicReference<>();
-    PluginChange unused =
-        runExclusively(
-            "Check " + file.getFileName(),
-            () -> {
-              summary.set(inspectCopy(jars.copyTrusted(file)));
-              return null;
-            });
-    return summary.get();
+    return runWithoutChange(
+        "Check " + file.getFileName(), () -> inspectCopy(jars.copyTrusted(file)));
   }
 
   private PluginSummary inspectCopy(PluginJar jar) throws RejectedJarException, IOException {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -68,7 +69,8 @@ final class RequirementChecker {
         && clause.directives().getOrDefault("effective", "resolve").equals("resolve");
   }
 
-  private void checkPackage(PluginJar jar, String name, String range, List<String> problems) {
+  private void checkPackage(
+      PluginJar jar, String name, @Nullable String range, List<String> problems) {
     List<BundleCapability> offered =
         offered(BundleRevision.PACKAGE_NAMESPACE, jar.symbolicName()).stream()
             .filter(
@@ -132,7 +134,7 @@ final class RequirementChecker {
     }
   }
 
-  private List<BundleCapability> offered(String namespace, String excludedBundle) {
+  private List<BundleCapability> offered(String namespace, @Nullable String excludedBundle) {
     List<BundleCapability> offered = new ArrayList<>();
     for (Bundle bundle : context.getBundles()) {
       BundleRevision revision = bundle.adapt(BundleRevision.class);
@@ -148,7 +150,7 @@ final class RequirementChecker {
     return version instanceof Version exact ? exact : Version.emptyVersion;
   }
 
-  private static boolean includes(String range, Version version) {
+  private static boolean includes(@Nullable String range, Version version) {
     try {
       return range == null || new VersionRange(range).includes(version);
     } catch (IllegalArgumentException e) {
@@ -156,7 +158,7 @@ final class RequirementChecker {
     }
   }
 
-  private static boolean matches(String filter, Map<String, Object> attributes) {
+  private static boolean matches(@Nullable String filter, Map<String, Object> attributes) {
     try {
       return filter == null || FrameworkUtil.createFilter(filter).matches(attributes);
     } catch (InvalidSyntaxException e) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.plugins.BundleState;
 import io.stillpoint.plugins.PluginSummary;
+import io.stillpoint.plugins.TrustMode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +49,9 @@ class JarVerifierTest {
         entries.put("io/stillpoint/plugins/jar/" + file.getFileName(), Files.readAllBytes(file));
       }
     }
-    for (Class<?> type : PluginSummary.class.getNestMembers()) {
+    for (Class<?> type :
+        List.of(
+            PluginSummary.class, PluginSummary.Signer.class, BundleState.class, TrustMode.class)) {
       try (InputStream in = type.getResourceAsStream("/" + entryOf(type))) {
         entries.put(entryOf(type), in.readAllBytes());
       }
