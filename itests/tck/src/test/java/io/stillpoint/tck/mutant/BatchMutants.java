@@ -45,8 +45,8 @@ final class BatchMutants {
                 "DDB-5/fence")
             .edit(
                 "storage/CommitBatch.java",
-                "planned.fence(row == null ? null : row.table());",
-                "row == null ? planned.fence(null) : row.table().at().fence(row.table());"),
+                "catalog.fence(planned);",
+                "catalog.current(planned.table()) == null ? planned.fence(null) : catalog.fence(catalog.require(planned.table()).table().at());"),
         Mutant.of(
                 "stale revision accepted by a read",
                 FILE + "Reads#rejectsReadWithStaleRevision",

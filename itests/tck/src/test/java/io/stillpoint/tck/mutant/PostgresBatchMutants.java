@@ -215,16 +215,16 @@ final class PostgresBatchMutants {
                 "DDB-12/aborted")
             .edit(
                 "storage/OutcomeResolver.java",
-                "return \"aborted\".equals(status);",
-                "return status.isEmpty();"),
+                "return status == TransactionStatus.ABORTED;",
+                "return false;"),
         Mutant.ofPostgres(
                 "every lost COMMIT is treated as rolled back",
                 LOST + "neverReportsNotAppliedWhenResponseIsLost",
                 "DDB-12/committed")
             .edit(
                 "storage/OutcomeResolver.java",
-                "return \"aborted\".equals(status);",
-                "return !status.isEmpty();"),
+                "return status == TransactionStatus.ABORTED;",
+                "return true;"),
         withoutLock(
             "check of an absent key",
             "change.kind() == Change.Kind.CHECK && row.expectedWriteId() == null",

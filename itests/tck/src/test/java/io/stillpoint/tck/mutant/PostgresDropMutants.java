@@ -165,7 +165,7 @@ final class PostgresDropMutants {
                 "DROP-11/id")
             .edit(
                 "catalog/Orphans.java",
-                "return session.update(sql, table.value(), table.toString(), Catalog.CREATING) == 1;",
+                "return session.update(sql, table.value(), table.toString(), RowState.CREATING.name()) == 1;",
                 "return true;"));
   }
 }

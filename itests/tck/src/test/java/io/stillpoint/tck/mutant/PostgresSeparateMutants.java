@@ -46,7 +46,7 @@ final class PostgresSeparateMutants {
                 "DROP-3/no-orphan")
             .edit(
                 "catalog/SeparateLayout.java",
-                "deleting ? DataSteps.resumeDelete(session, table, beforeDrop) : PendingDrops.drop(session, id)",
+                "DataSteps.resumeDelete(session, table, beforeDrop)",
                 "PendingDrops.drop(session, id)"),
         Mutant.ofPostgres(
                 "delayed deletion drops a recreated table",

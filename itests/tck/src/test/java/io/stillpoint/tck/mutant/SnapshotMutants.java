@@ -62,12 +62,12 @@ final class SnapshotMutants {
         Mutant.of("definition read in a separate transaction", ALTERED, "CONF-2/second-write")
             .edit(
                 "snapshot/FileReadView.java",
-                "return TableRow.find(connection, account, name);",
+                "return Optional.ofNullable(TableRow.find(connection, account, name));",
                 """
                 TableRow row = TableRow.find(connection, account, name);
                 connection.rollback();
                 connection.execute("BEGIN");
-                return row;
+                return Optional.ofNullable(row);
                 """),
         Mutant.of(
                 "items in a later transaction than the definition",
