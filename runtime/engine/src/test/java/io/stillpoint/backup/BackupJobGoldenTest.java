@@ -70,6 +70,27 @@ class BackupJobGoldenTest {
         BackupJobGoldenTest::decode);
   }
 
+  @Test
+  void readsProblemsThatEarlierVersionsStoredAsOneText() {
+    assertEquals(Problem.Code.CANCELED, earlierProblem("Canceled by job:cancel.").code());
+    assertEquals(
+        Problem.Code.INVALID_ITEMS,
+        earlierProblem(
+                "Some of the items failed validation checks and were not imported. Errors: 1.")
+            .code());
+    assertEquals(
+        new Problem(
+            Problem.Code.FAILURE,
+            "It failed. See the server log.",
+            "It failed. Cause: db.internal"),
+        earlierProblem("It failed. Cause: db.internal"));
+  }
+
+  private static Problem earlierProblem(String text) {
+    String stored = Golden.read("backup-job.earlier.json").utf8().replace("why", text);
+    return decode(Bytes.utf8(stored)).status().problem();
+  }
+
   /** A signature is valid only for these exact bytes. */
   @Test
   void signedPartOfAnImport() {
