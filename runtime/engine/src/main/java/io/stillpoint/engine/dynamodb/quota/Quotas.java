@@ -52,7 +52,7 @@ public final class Quotas {
 
   /** Counts a request toward its account's rate, or returns false if that is exceeded. */
   public boolean tryCountRequest(String account) {
-    RateLimit limit = limit(account);
+    RateLimit limit = accountLimit(account);
     if (limit == null) {
       return true;
     }
@@ -70,7 +70,7 @@ public final class Quotas {
    */
   public void countBody(String account, int bytes) {
     int requests = bytes / BODY_BYTES_PER_REQUEST;
-    RateLimit limit = requests == 0 ? null : limit(account);
+    RateLimit limit = requests == 0 ? null : accountLimit(account);
     if (limit != null) {
       limit.take(requests);
     }
@@ -93,7 +93,7 @@ public final class Quotas {
    */
   public @Nullable ThrottledException check(
       TableHandle table, @Nullable IndexDefinition index, boolean write) {
-    RateLimit limit = limit(table.definition(), index, write);
+    RateLimit limit = capacityLimit(table.definition(), index, write);
     if (limit == null || limit.admits()) {
       return null;
     }
@@ -104,7 +104,7 @@ public final class Quotas {
   /** Takes capacity as selected for {@link #check}, or returns it if the amount is negative. */
   public void take(
       TableDefinition table, @Nullable IndexDefinition index, boolean write, long halfUnits) {
-    RateLimit limit = limit(table, index, write);
+    RateLimit limit = capacityLimit(table, index, write);
     if (limit != null) {
       limit.take(halfUnits / 2.0);
     }
@@ -128,23 +128,28 @@ public final class Quotas {
     return write ? units.write() : units.read();
   }
 
-  private @Nullable RateLimit limit(String account) {
+  private @Nullable RateLimit accountLimit(String account) {
     long rate = settings.current().quotas().requestsPerSecond(account);
-    return rate <= 0 ? null : limit(account, rate, 1);
+    return rate <= 0 ? null : findOrCreate(account, rate, 1);
   }
 
-  private @Nullable RateLimit limit(
+  private @Nullable RateLimit capacityLimit(
       TableDefinition table, @Nullable IndexDefinition index, boolean write) {
     long rate = rate(table, index, write);
-    return rate <= 0
-        ? null
-        : limit(
-            table.id().value() + (write ? "/w" : "/r") + (index == null ? "" : index.space()),
-            rate,
-            settings.current().quotas().burstSeconds());
+    if (rate <= 0) {
+      return null;
+    }
+    return findOrCreate(
+        limitName(table, index, write), rate, settings.current().quotas().burstSeconds());
   }
 
-  private RateLimit limit(String name, long requested, int burstSeconds) {
+  /** Returns the name under which all servers know a limit, such as TABLE_ID/w or TABLE_ID/r16. */
+  private static String limitName(
+      TableDefinition table, @Nullable IndexDefinition index, boolean write) {
+    return table.id().value() + (write ? "/w" : "/r") + (index == null ? "" : index.space());
+  }
+
+  private RateLimit findOrCreate(String name, long requested, int burstSeconds) {
     long rate = Math.min(requested, RateLimit.MAX_RATE);
     return limits
         .computeIfAbsent(

@@ -38,8 +38,14 @@ final class RateLimit {
   private final Bucket bucket;
   private long rate;
   private int burstSeconds;
+
+  /** The servers that use the limit, including this one. */
   private int servers;
+
+  /** This server's part of the rate, from 0 to 1. */
   private double share;
+
+  /** A moving average of what {@link Report#demand} describes. */
   private double demand = 0.5;
 
   // The use since the last report.
@@ -110,15 +116,17 @@ final class RateLimit {
 
   /** Divides the rate by demand, and the burst equally, among the servers that use the limit. */
   synchronized void shareWith(List<Report> others) {
-    if (servers > 1 || !others.isEmpty()) {
-      boolean joined = others.size() >= servers;
-      computeShare(others);
-      reconfigure();
-      // This server may have created its bucket before it knew of the others.
-      long excess = bucket.getAvailableTokens() - Math.round(lowestFill(others) * capacity());
-      if (joined && excess > 0) {
-        bucket.consumeIgnoringRateLimits(excess);
-      }
+    boolean staysAlone = servers == 1 && others.isEmpty();
+    if (staysAlone) {
+      return;
+    }
+    boolean moreServers = others.size() + 1 > servers;
+    computeShare(others);
+    reconfigure();
+    // This server may have created its bucket before it knew of the others.
+    long excess = bucket.getAvailableTokens() - Math.round(lowestFill(others) * capacity());
+    if (moreServers && excess > 0) {
+      bucket.consumeIgnoringRateLimits(excess);
     }
   }
 

@@ -73,11 +73,16 @@ final class VectorSearch {
       Deadline deadline) {
     this.spec = spec;
     this.queue = queue;
-    longAfter = new Deadline(deadline.nanoTime() - deadline.remainingNanos() * 9 / 10);
     this.offloader = offloader;
     this.memory = memory;
     this.deadline = deadline;
-    stop = new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 10);
+    longAfter = afterShareOfTime(deadline, 10);
+    stop = afterShareOfTime(deadline, 90);
+  }
+
+  /** Returns the moment at which a percentage of the time until a deadline has passed. */
+  private static Deadline afterShareOfTime(Deadline deadline, int percent) {
+    return new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 100 * (100 - percent));
   }
 
   /**
@@ -90,19 +95,13 @@ final class VectorSearch {
     if (!current.equals(source)) {
       remaining = spec.rangeIn(index);
       nearest = new NearestEntries(spec, requireNonNull(index.vector()));
-      delayed |= source != null;
+      boolean startsOver = source != null;
+      delayed |= startsOver;
       source = current;
     }
     return Stages.recover(
         reservePages()
-            .thenCompose(
-                reserved ->
-                    Stages.loop(
-                        () ->
-                            readNext(table.at(), index.space(), storage)
-                                .thenCompose(
-                                    more ->
-                                        more ? awaitTurn(table.id()) : Stages.completed(false)))),
+            .thenCompose(reserved -> Stages.loop(() -> step(table, index.space(), storage))),
         failure -> {
           // On a slow backend, the deadline can interrupt the last read despite the margin.
           if (failure instanceof TransientException && stop.hasPassed() && isLarge()) {
@@ -112,7 +111,13 @@ final class VectorSearch {
         });
   }
 
-  /** Yields false if the time ends first. */
+  /** Reads a page and, if another follows, waits for a turn. Yields whether to continue. */
+  private CompletionStage<Boolean> step(TableHandle table, int space, StorageEngine storage) {
+    return readNext(table.at(), space, storage)
+        .thenCompose(more -> more ? awaitTurn(table.id()) : Stages.completed(false));
+  }
+
+  /** Makes a long search queue behind the other long ones. Yields false if the time ends first. */
   private CompletionStage<Boolean> awaitTurn(TableId table) {
     if (turn != null || !longAfter.hasPassed()) {
       return Stages.completed(true);
@@ -143,8 +148,7 @@ final class VectorSearch {
   /** Reads a page while the previous one is scored, and yields whether to read another. */
   private CompletionStage<Boolean> readNext(TableRevision table, int space, StorageEngine storage) {
     // A limit near what fits saves the backend from examining entries that it will not return.
-    int entryBytes = (unscored.isEmpty() ? spec.vector() : unscored.get(0).value()).length();
-    int entries = (int) Math.min(MAX_PAGE_ENTRIES, pageBytes / entryBytes + 1);
+    int entries = (int) Math.min(MAX_PAGE_ENTRIES, pageBytes / estimateEntryBytes() + 1);
     KeyRange range = requireNonNull(remaining);
     RangeRequest request =
         new RangeRequest(table, space, range, entries, pageBytes, Fetch.VALUES, true);
@@ -158,6 +162,11 @@ final class VectorSearch {
               page.more() ? PageReader.after(range, unscored.get(unscored.size() - 1)) : null;
           return page.more() && !stop.hasPassed();
         });
+  }
+
+  /** Goes by the previous page or, before the first, by the vector, which every entry contains. */
+  private int estimateEntryBytes() {
+    return unscored.isEmpty() ? spec.vector().length() : unscored.get(0).value().length();
   }
 
   private CompletionStage<Void> scoreOnWorker() {
@@ -174,6 +183,7 @@ final class VectorSearch {
     memory.ensure(2 * pageBytes + kept.keptBytes());
   }
 
+  /** Returns whether the size of the index, and not a delay, explains why time ran out. */
   private boolean isLarge() {
     return !delayed && requireNonNull(nearest).result().scannedBytes() >= LARGE_SEARCH_BYTES;
   }
