@@ -1,4 +1,5 @@
 // Contract tests for backends, and the history checker. The module is open for JUnit and Jackson.
+@org.jspecify.annotations.NullMarked
 open module io.stillpoint.tck {
   requires transitive io.stillpoint.api;
   requires transitive org.junit.jupiter.api;
@@ -20,6 +21,7 @@ open module io.stillpoint.tck {
   requires software.amazon.awssdk.retries.api;
   requires software.amazon.awssdk.services.dynamodb;
   requires software.amazon.awssdk.utils;
+  requires static org.jspecify;
 
   exports io.stillpoint.tck.bundle;
   exports io.stillpoint.tck.compatibility;

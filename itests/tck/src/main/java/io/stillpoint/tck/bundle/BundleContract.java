@@ -113,7 +113,7 @@ public abstract class BundleContract implements BackendSource {
   /** Makes real calls, because a driver loads most of its classes on first use. */
   private void assertServes() throws InterruptedException {
     framework.awaitStatus(InstanceStatus.SERVING);
-    StorageEngine storage = framework.service(StorageEngine.class);
+    StorageEngine storage = framework.requireService(StorageEngine.class);
     Deadline deadline = Deadline.after(Duration.ofSeconds(30));
     TableId id = TableId.random();
     StoredTable table =
@@ -140,7 +140,7 @@ public abstract class BundleContract implements BackendSource {
     if (storage.limits().permits() > 0) {
       try (TableSnapshot snapshot =
           framework
-              .service(SnapshotEngine.class)
+              .requireService(SnapshotEngine.class)
               .openTableSnapshot(table.account(), table.name(), deadline)) {
         assertEquals(entry, snapshot.items().next());
       }

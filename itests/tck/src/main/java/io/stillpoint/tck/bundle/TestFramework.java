@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -38,7 +39,7 @@ public final class TestFramework {
   private static final String INSTANCE = "test";
 
   private final Framework framework;
-  private Bundle backend;
+  private @Nullable Bundle backend;
 
   TestFramework(Path folder) throws IOException {
     framework =
@@ -84,6 +85,9 @@ public final class TestFramework {
   }
 
   Bundle backend() {
+    if (backend == null) {
+      throw new IllegalStateException("no backend bundle has been installed");
+    }
     return backend;
   }
 
@@ -94,7 +98,7 @@ public final class TestFramework {
    */
   public void configure(Map<String, String> settings) throws IOException {
     var capabilities =
-        backend.adapt(BundleRevision.class).getDeclaredCapabilities(BackendProperties.CAPABILITY);
+        backend().adapt(BundleRevision.class).getDeclaredCapabilities(BackendProperties.CAPABILITY);
     ContractAssertions.require(
         "VEND-4/capability",
         "the manifest provides the capability " + BackendProperties.CAPABILITY,
@@ -104,10 +108,10 @@ public final class TestFramework {
         capabilities
             .get(0)
             .getAttributes()
-            .getOrDefault(BackendProperties.CAPABILITY_PID, backend.getSymbolicName());
+            .getOrDefault(BackendProperties.CAPABILITY_PID, backend().getSymbolicName());
     Map<String, String> values = new HashMap<>(settings);
     values.put("instance", INSTANCE);
-    service(ConfigurationAdmin.class)
+    requireService(ConfigurationAdmin.class)
         .getFactoryConfiguration(pid.toString(), INSTANCE, "?")
         .update(FrameworkUtil.asDictionary(values));
   }
@@ -141,9 +145,13 @@ public final class TestFramework {
         "VEND-1/status", "the instance becomes " + expected, observed, null);
   }
 
+  <S> S requireService(Class<S> type) {
+    return ContractAssertions.present(service(type), "the service " + type.getSimpleName());
+  }
+
   private void requireNoFailedComponent() {
-    ServiceComponentRuntime runtime = service(ServiceComponentRuntime.class);
-    for (var description : runtime.getComponentDescriptionDTOs(backend)) {
+    ServiceComponentRuntime runtime = requireService(ServiceComponentRuntime.class);
+    for (var description : runtime.getComponentDescriptionDTOs(backend())) {
       for (var component : runtime.getComponentConfigurationDTOs(description)) {
         ContractAssertions.require(
             "VEND-1/activates",
@@ -159,7 +167,7 @@ public final class TestFramework {
   }
 
   /** Returns a registered service, or null if there is none. */
-  public <S> S service(Class<S> type) {
+  public <S> @Nullable S service(Class<S> type) {
     ServiceReference<S> reference = context().getServiceReference(type);
     return reference == null ? null : context().getService(reference);
   }

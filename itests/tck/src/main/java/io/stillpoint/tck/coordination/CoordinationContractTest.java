@@ -17,7 +17,7 @@ public abstract class CoordinationContractTest extends ContractTest {
   static final Duration ONE_HOUR = Duration.ofHours(1);
 
   final JobQueue jobs() {
-    return instance().coordination().jobs();
+    return coordinationStore().jobs();
   }
 
   /** Returns the optional facet, and skips the test if the backend does not have it. */
@@ -27,18 +27,18 @@ public abstract class CoordinationContractTest extends ContractTest {
 
   final Optional<Ownership> findOwnership() {
     try {
-      return Optional.of(instance().coordination().ownership());
+      return Optional.of(coordinationStore().ownership());
     } catch (UnsupportedException e) {
       return Optional.empty();
     }
   }
 
   final Publications publications() {
-    return instance().coordination().publications();
+    return coordinationStore().publications();
   }
 
   final VersionedKeyValueStore keyValues() {
-    return instance().coordination().keyValues();
+    return coordinationStore().keyValues();
   }
 
   final boolean addJob(String id) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-3")
 public abstract class IntentsContract extends ContractTest {
   private Intents intents() {
-    return instance().coordination().intents();
+    return coordinationStore().intents();
   }
 
   private Intents.BeginResult begin(String key, String scope) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-1")
 public abstract class KeyValueContract extends ContractTest {
   private VersionedKeyValueStore keyValues() {
-    return instance().coordination().keyValues();
+    return coordinationStore().keyValues();
   }
 
   @Test

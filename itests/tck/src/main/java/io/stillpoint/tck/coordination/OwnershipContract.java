@@ -43,7 +43,7 @@ public abstract class OwnershipContract extends CoordinationContractTest {
     assertEquals("r", first.subject());
     assertEquals("x", first.owner());
     assertEquals(1, first.generation());
-    assertEquals(instance().coordination().epoch(defaultDeadline()).number(), first.epoch());
+    assertEquals(coordinationStore().epoch(defaultDeadline()).number(), first.epoch());
     assertEquals(Optional.of(first), ownership().current("r", defaultDeadline()));
     requireEqual(
         "COORD-4/begun-once",

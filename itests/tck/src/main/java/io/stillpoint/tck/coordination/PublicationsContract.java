@@ -70,7 +70,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
     Publication publication = created(publish("p", "d", sources, 8));
     assertEquals("p", publication.name());
     assertEquals(text("d"), publication.digest());
-    assertEquals(instance().coordination().epoch(defaultDeadline()).number(), publication.epoch());
+    assertEquals(coordinationStore().epoch(defaultDeadline()).number(), publication.epoch());
     assertEquals(Optional.of(publication), publications().find("p", defaultDeadline()));
     requireEqual(
         "COORD-2/whole",

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-7")
 public abstract class RecoveryContract extends CoordinationContractTest {
   private Epoch epoch() {
-    return instance().coordination().epoch(defaultDeadline());
+    return coordinationStore().epoch(defaultDeadline());
   }
 
   private BackendUnderTest.Backups backups() {

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Test;
 @Tag("COORD-11")
 public abstract class TransferContract extends CoordinationContractTest {
   private StoreTransfer transfer() {
-    Optional<StoreTransfer> facet = instance().coordination().transfer();
+    Optional<StoreTransfer> facet = coordinationStore().transfer();
     requireObservable(facet.isPresent(), "the StoreTransfer facet");
     return facet.orElseThrow();
   }
 
   private Intents intents() {
-    return instance().coordination().intents();
+    return coordinationStore().intents();
   }
 
   /** Adds one object of each kind and state, and returns the claim of the unfinished job. */

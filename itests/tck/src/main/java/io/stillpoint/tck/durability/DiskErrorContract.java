@@ -29,6 +29,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Commits;
+import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import java.io.IOException;
@@ -223,7 +224,10 @@ public abstract class DiskErrorContract extends DiskContractTest {
     }
     if (read.contains(AFTER)) {
       return missedBySnapshot(
-          child.snapshots().openTableSnapshot(ACCOUNT, name, Model.deadline()), disk, read);
+          ContractAssertions.present(child.snapshots(), "a snapshot engine")
+              .openTableSnapshot(ACCOUNT, name, Model.deadline()),
+          disk,
+          read);
     }
     disk.fail(Disk.Fault.READ);
     return switch (read) {
@@ -238,7 +242,8 @@ public abstract class DiskErrorContract extends DiskContractTest {
               null);
       case "openTableSnapshot" ->
           missedBySnapshot(
-              child.snapshots().openTableSnapshot(ACCOUNT, name, Model.deadline()),
+              ContractAssertions.present(child.snapshots(), "a snapshot engine")
+                  .openTableSnapshot(ACCOUNT, name, Model.deadline()),
               disk,
               "items" + AFTER + 0);
       case "commit" -> {

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Makes every kind of call that changes a database, and knows what must be stored after each. */
 final class Script {
@@ -94,7 +95,7 @@ final class Script {
   private final Supplier<BackendUnderTest.Instance> instance;
   private final Model model = new Model(this::storage);
   private final TableId main = TableId.random();
-  private FencingToken token;
+  private @Nullable FencingToken token;
 
   Script(Supplier<BackendUnderTest.Instance> instance) {
     this.instance = instance;
@@ -185,9 +186,9 @@ final class Script {
       case ADD_JOB -> store.jobs().add("job", "tck", value, Duration.ZERO, deadline);
       case CLAIM_JOB ->
           token = store.jobs().claim("tck", "owner", HOUR, deadline).orElseThrow().token();
-      case CHECKPOINT_JOB -> store.jobs().checkpoint(token, value, HOUR, deadline);
+      case CHECKPOINT_JOB -> store.jobs().checkpoint(claimedToken(), value, HOUR, deadline);
       case CANCEL_JOB -> store.jobs().cancel("job", deadline);
-      case COMPLETE_JOB -> store.jobs().complete(token, value, deadline);
+      case COMPLETE_JOB -> store.jobs().complete(claimedToken(), value, deadline);
       case PUBLISH ->
           store
               .publications()
@@ -287,7 +288,7 @@ final class Script {
   }
 
   private static Map<String, String> withMetadata(
-      Map<String, String> facts, String cluster, CoordinationStore store) {
+      Map<String, String> facts, String cluster, @Nullable CoordinationStore store) {
     facts.put("cluster", cluster);
     if (store != null) {
       Deadline deadline = Model.deadline();
@@ -309,5 +310,12 @@ final class Script {
               .toString());
     }
     return facts;
+  }
+
+  private FencingToken claimedToken() {
+    if (token == null) {
+      throw new IllegalStateException("the script has not claimed its job yet");
+    }
+    return token;
   }
 }

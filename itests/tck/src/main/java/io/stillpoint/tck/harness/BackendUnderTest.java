@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A test database on which the TCK opens backend instances. The vendor implements this interface.
@@ -144,12 +145,12 @@ public interface BackendUnderTest extends AutoCloseable {
     StorageEngine storage();
 
     /** Returns the coordination store, or null if the backend has none. */
-    default CoordinationStore coordination() {
+    default @Nullable CoordinationStore coordination() {
       return null;
     }
 
     /** Returns the snapshot engine, or null if the backend has none. */
-    default SnapshotEngine snapshots() {
+    default @Nullable SnapshotEngine snapshots() {
       return null;
     }
 

@@ -1,6 +1,7 @@
 package io.stillpoint.tck.harness;
 
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assertions that report a stable ID, the violated rule and the observed value. Mutation tests use
@@ -23,7 +24,8 @@ public final class ContractAssertions {
   }
 
   /** Fails unless {@code actual} equals {@code expected}. */
-  public static void requireEqual(String id, String rule, Object expected, Object actual) {
+  public static void requireEqual(
+      String id, String rule, Object expected, @Nullable Object actual) {
     require(id, rule, expected.equals(actual), () -> actual + ", not " + expected);
   }
 
@@ -42,7 +44,20 @@ public final class ContractAssertions {
   }
 
   /** Creates the failure for a violated rule. The cause may be null. */
-  public static AssertionError violation(String id, String rule, Object observed, Throwable cause) {
+  public static AssertionError violation(
+      String id, String rule, Object observed, @Nullable Throwable cause) {
     return new AssertionError("[" + id + "] expected: " + rule + "; observed: " + observed, cause);
+  }
+
+  /**
+   * Returns a value that the backend must have supplied, and otherwise fails the test.
+   *
+   * @param what completes "the backend did not provide"
+   */
+  public static <T> T present(@Nullable T value, String what) {
+    if (value == null) {
+      throw new AssertionError("the backend did not provide " + what);
+    }
+    return value;
   }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -27,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,22 +50,23 @@ public abstract class ContractTest {
   private BackendUnderTest backend;
   private BackendUnderTest.Instance instance;
 
-  /** Obtains the backend from the innermost test instance that is a {@link BackendSource}. */
+  /** The innermost test instance that is a {@link BackendSource}. */
+  private Optional<BackendSource> source = Optional.empty();
+
   @RegisterExtension
-  final BeforeEachCallback backendResolver =
-      test ->
-          backend =
-              test.getRequiredTestInstances()
-                  .findInstance(BackendSource.class)
-                  .orElseThrow(
-                      () ->
-                          new AssertionError(
-                              getClass().getName()
-                                  + " or an enclosing class must implement BackendSource"))
-                  .backend();
+  final BeforeEachCallback sourceFinder =
+      test -> source = test.getRequiredTestInstances().findInstance(BackendSource.class);
 
   @BeforeEach
   void openInstance() throws IOException {
+    backend =
+        source
+            .orElseThrow(
+                () ->
+                    new AssertionError(
+                        getClass().getName()
+                            + " or an enclosing class must implement BackendSource"))
+            .backend();
     instance = backend.open();
   }
 
@@ -73,12 +77,24 @@ public abstract class ContractTest {
         instance.close();
       }
     } finally {
-      backend.close();
+      if (backend != null) {
+        backend.close();
+      }
     }
   }
 
   protected final BackendUnderTest.Instance instance() {
     return instance;
+  }
+
+  /** Returns the instance's coordination store, and fails the test if the backend has none. */
+  protected final CoordinationStore coordinationStore() {
+    return ContractAssertions.present(instance.coordination(), "a coordination store");
+  }
+
+  /** Returns the instance's snapshot engine, and fails the test if the backend has none. */
+  protected final SnapshotEngine snapshotEngine() {
+    return ContractAssertions.present(instance.snapshots(), "a snapshot engine");
   }
 
   protected final StorageEngine storage() {
@@ -231,7 +247,7 @@ public abstract class ContractTest {
   }
 
   /** Reads an item's value as text, or returns null if it is absent. */
-  protected final String value(TableRevision table, EntryKey key) {
+  protected final @Nullable String value(TableRevision table, EntryKey key) {
     Entry entry = read(table, Spaces.ITEMS, key);
     return entry == null ? null : entry.value().utf8();
   }

@@ -20,6 +20,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.HashMap;
@@ -58,12 +59,12 @@ public final class Model {
   }
 
   public StoredTable table(TableId id) {
-    return tables.get(id);
+    return Lookups.require(tables, id);
   }
 
   /** Returns the model's live map of a space. */
   public NavigableMap<EntryKey, Entry> space(TableId table, int space) {
-    return entries.get(table).computeIfAbsent(space, key -> new TreeMap<>());
+    return Lookups.require(entries, table).computeIfAbsent(space, key -> new TreeMap<>());
   }
 
   /** Creates a table with one index. If the ID is being deleted, waits for that first. */
@@ -102,7 +103,7 @@ public final class Model {
             && altered.spaces().equals(spaces),
         () -> altered);
     tables.put(id, altered);
-    entries.get(id).keySet().retainAll(spaces);
+    Lookups.require(entries, id).keySet().retainAll(spaces);
   }
 
   public void delete(TableId id) {
@@ -141,7 +142,7 @@ public final class Model {
     if (outcome instanceof CommitOutcome.Applied) {
       for (Change change : batch.changes()) {
         NavigableMap<EntryKey, Entry> space = space(change.table(), change.space());
-        if (change.kind() == Change.Kind.PUT) {
+        if (change.value() != null) {
           space.put(change.key(), new Entry(change.key(), batch.writeId(), change.value()));
         } else if (change.kind() == Change.Kind.DELETE) {
           space.remove(change.key());

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one key at one instant: either absent, or the item's non-key attributes. Immutable.
@@ -59,7 +60,7 @@ public final class Image {
   }
 
   /** Returns an attribute's value, or null if the item lacks it. */
-  public String get(String attribute) {
+  public @Nullable String get(String attribute) {
     return attributes.get(attribute);
   }
 

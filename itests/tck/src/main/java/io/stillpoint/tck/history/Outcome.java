@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result that a client observed, which determines whether the operation took effect. Immutable.
@@ -53,7 +54,7 @@ public sealed interface Outcome {
    * @param failed whether this write's condition failed
    * @param seen the item that failed the condition, or null if the server did not report it
    */
-  record Part(boolean failed, Image seen) {}
+  record Part(boolean failed, @Nullable Image seen) {}
 
   /** The operation certainly had no effect, for example after HTTP 503 or throttling. */
   record NotApplied(String why) implements Outcome {}

@@ -8,6 +8,7 @@ import io.stillpoint.format.entry.IndexEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.item.CanonicalJson;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.harness.CommitHold;
 import io.stillpoint.tck.harness.ContractAssertions;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,8 +49,10 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
     TableWriter writer = indexedTable("HeldCommit");
     writer.put(items(0, ITEMS, 0));
     CommitHold hold =
-        instance().hooks().flatMap(hooks -> hooks.holdCommits(writer.table().id())).orElse(null);
-    requireObservable(hold != null, "a blocked commit (needs hooks)");
+        instance()
+            .hooks()
+            .flatMap(hooks -> hooks.holdCommits(writer.table().id()))
+            .orElseGet(() -> Assumptions.abort("not observable: a blocked commit (needs hooks)"));
     Future<?> writing;
     try (hold) {
       // These items fit in one TableWriter batch.
@@ -108,7 +112,7 @@ public abstract class HeldCommitContract extends SnapshotContractTest {
         "CONF-2/all", "all " + what + " are present", ITEMS, all.size());
     return all.stream()
         .map(entry -> isIndex ? projectedAttributes(entry) : TableWriter.item(entry))
-        .map(item -> ((AttributeValue.N) item.get("round")).value().intValueExact())
+        .map(item -> ((AttributeValue.N) Lookups.require(item, "round")).value().intValueExact())
         .collect(Collectors.toSet());
   }
 

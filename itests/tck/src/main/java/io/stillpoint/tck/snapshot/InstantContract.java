@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
@@ -149,12 +150,14 @@ public abstract class InstantContract extends SnapshotContractTest {
       overwrite.run();
       others.forEach(
           space ->
-              requireAll(before.get(space), Drain.all(snapshot.entries(space), "space " + space)));
+              requireAll(
+                  Lookups.require(before, space),
+                  Drain.all(snapshot.entries(space), "space " + space)));
       EntryCursor items = snapshot.itemsInAnyOrder();
       List<Entry> read = new ArrayList<>(List.of(items.next()));
       overwrite.run();
       read.addAll(Drain.all(items, "items"));
-      requireAll(before.get(Spaces.ITEMS), read);
+      requireAll(Lookups.require(before, Spaces.ITEMS), read);
     }
   }
 
@@ -197,6 +200,6 @@ public abstract class InstantContract extends SnapshotContractTest {
 
   /** Unlike the engine, does not parse the document. */
   private TableSnapshot openRaw(String table) {
-    return instance().snapshots().openTableSnapshot(ACCOUNT, table, Model.deadline());
+    return snapshotEngine().openTableSnapshot(ACCOUNT, table, Model.deadline());
   }
 }

@@ -3,6 +3,7 @@ package io.stillpoint.tck.snapshot;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.support.concurrent.Lookups;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -23,7 +24,8 @@ final class KeyOrder implements Comparator<Map<String, AttributeValue>> {
   @Override
   public int compare(Map<String, AttributeValue> a, Map<String, AttributeValue> b) {
     for (KeyAttribute attribute : schema.attributes()) {
-      int order = compare(a.get(attribute.name()), b.get(attribute.name()));
+      int order =
+          compare(Lookups.require(a, attribute.name()), Lookups.require(b, attribute.name()));
       if (order != 0) {
         return order;
       }

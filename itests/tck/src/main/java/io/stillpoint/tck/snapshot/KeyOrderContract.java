@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -151,7 +152,7 @@ public abstract class KeyOrderContract extends SnapshotContractTest {
     }
   }
 
-  private void assertStreamsAllKeys(AttributeValue.Type hash, AttributeValue.Type range) {
+  private void assertStreamsAllKeys(AttributeValue.Type hash, AttributeValue.@Nullable Type range) {
     hooks("a page of " + PAGE_SIZE).ifPresent(hooks -> hooks.fetchSize(PAGE_SIZE));
     KeySchema key =
         new KeySchema(attribute("h", hash), range == null ? null : attribute("r", range));
@@ -202,7 +203,7 @@ public abstract class KeyOrderContract extends SnapshotContractTest {
    * Returns shuffled items that cover all test values. Range keys are repeated under two hash keys.
    */
   private static List<Map<String, AttributeValue>> items(
-      AttributeValue.Type hash, AttributeValue.Type range) {
+      AttributeValue.Type hash, AttributeValue.@Nullable Type range) {
     List<Map<String, AttributeValue>> items = new ArrayList<>();
     if (range == null) {
       values(hash).forEach(value -> items.add(Map.of("h", value)));

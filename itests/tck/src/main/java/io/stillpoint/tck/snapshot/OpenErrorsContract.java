@@ -9,6 +9,7 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Contracts;
 import java.time.Duration;
@@ -58,7 +59,7 @@ public abstract class OpenErrorsContract extends SnapshotContractTest {
     ContractAssertions.require(
         "SNAP-6/names-table",
         "the error names the table",
-        thrown.getMessage().contains("Towns"),
+        Failures.message(thrown).contains("Towns"),
         thrown::getMessage);
     ContractAssertions.requireEqual(
         "SNAP-8/refused-open-keeps-nothing",

@@ -79,7 +79,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
   void releasesPartlyReadSnapshotOnClose() {
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
-    Entry first = items.next();
+    Entry first = ContractAssertions.present(items.next(), "the first item");
     items.close();
     requirePermitReleased("SNAP-2/abandoned", "closing the item cursor ends the snapshot");
     requireOneError("SNAP-2/closed-early", items);
@@ -92,7 +92,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
   void allowsCloseFromAnotherThread() throws Exception {
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
-    Entry first = items.next();
+    Entry first = ContractAssertions.present(items.next(), "the first item");
     ExecutorService other = Executors.newSingleThreadExecutor();
     try {
       other.submit(snapshot::close).get(10, TimeUnit.SECONDS);
@@ -125,7 +125,7 @@ public abstract class ReleaseContract extends SnapshotContractTest {
     SnapshotHooks hooks = requireHooks("a fetch that fails");
     TableSnapshot snapshot = open("Cities");
     EntryCursor items = snapshot.items();
-    Entry first = items.next();
+    Entry first = ContractAssertions.present(items.next(), "the first item");
     hooks.failNextFetch();
     List<Entry> read = new ArrayList<>(List.of(first));
     StorageException error =

@@ -134,7 +134,7 @@ public abstract class SnapshotContractTest extends ContractTest {
   }
 
   final TableSnapshot open(String table, Deadline deadline) {
-    return TableSnapshots.open(instance().snapshots(), ACCOUNT, table, deadline);
+    return TableSnapshots.open(snapshotEngine(), ACCOUNT, table, deadline);
   }
 
   final int freePermits() {

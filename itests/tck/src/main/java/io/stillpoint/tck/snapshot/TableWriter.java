@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes test items and their index entries through the SPI, standing in for the engine. Not
@@ -140,7 +141,7 @@ final class TableWriter {
    *
    * @param id the write ID of a put, or null to delete the item
    */
-  private List<Change> plan(Map<String, AttributeValue> item, Entry before, WriteId id) {
+  private List<Change> plan(Map<String, AttributeValue> item, Entry before, @Nullable WriteId id) {
     EntryKey key = key(item);
     Expectation unchanged = Expectation.unchanged(before);
     List<Change> changes = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.stillpoint.tck.snapshot;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import java.util.List;
@@ -39,12 +40,11 @@ public abstract class UnsupportedSnapshotsContract extends ContractTest {
               "SNAP-6/unsupported",
               "a backend without snapshots throws UnsupportedException before looking up the table",
               UnsupportedException.class,
-              () -> instance().snapshots().openTableSnapshot(ACCOUNT, table, defaultDeadline()));
+              () -> snapshotEngine().openTableSnapshot(ACCOUNT, table, defaultDeadline()));
       ContractAssertions.require(
           "SNAP-6/unsupported",
           "the error names the backend",
-          thrown
-              .getMessage()
+          Failures.message(thrown)
               .contains(
                   String.valueOf(backendUnderTest().properties().get(BackendProperties.BACKEND))),
           thrown::getMessage);

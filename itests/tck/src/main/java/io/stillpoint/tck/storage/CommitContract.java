@@ -20,6 +20,7 @@ import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.harness.Commits;
 import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
@@ -27,6 +28,7 @@ import io.stillpoint.tck.harness.LargeEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,7 +158,11 @@ public abstract class CommitContract extends ContractTest {
     assertEquals(Map.of(), apply(table.at(), put(A, Expectation.any(), "3")).old());
     assertEquals(
         "3",
-        apply(table.at(), check(A, Expectation.any()).wantingOld()).old().get(0).value().utf8());
+        ContractAssertions.present(
+                apply(table.at(), check(A, Expectation.any()).wantingOld()).old().get(0),
+                "the old entry")
+            .value()
+            .utf8());
   }
 
   @Test
@@ -173,8 +179,8 @@ public abstract class CommitContract extends ContractTest {
         Set.of(1, 2),
         failed.keySet(),
         "[DDB-4/every-expectation] Mismatch lists exactly the failed expectations");
-    assertEquals(a, failed.get(1).entry());
-    assertNull(failed.get(2).entry());
+    assertEquals(a, Lookups.require(failed, 1).entry());
+    assertNull(Lookups.require(failed, 2).entry());
     String message = "[DDB-4/all-or-nothing] a rejected batch writes nothing";
     assertNull(current(B), message);
     assertNull(current(key("p", "d")), message);
@@ -330,7 +336,11 @@ public abstract class CommitContract extends ContractTest {
     }
     for (int index : List.of(0, batch.changes().size() / 2, batch.changes().size() - 1)) {
       Change change = batch.changes().get(index);
-      Entry expected = new Entry(change.key(), batch.writeId(), change.value());
+      Entry expected =
+          new Entry(
+              change.key(),
+              batch.writeId(),
+              Objects.requireNonNull(change.value(), "every change is a PUT"));
       ContractAssertions.require(
           id,
           rule,

@@ -50,7 +50,10 @@ public abstract class ConcurrencyContract extends ContractTest {
               for (int i = 0; i < rounds; i++) {
                 Entry entry = read(table.at(), Spaces.ITEMS, A);
                 while (true) {
-                  int next = Integer.parseInt(entry.value().utf8()) + 1;
+                  int next =
+                      Integer.parseInt(
+                              ContractAssertions.present(entry, "the counter").value().utf8())
+                          + 1;
                   CommitOutcome outcome =
                       commit(
                           table.at(),
@@ -63,10 +66,9 @@ public abstract class ConcurrencyContract extends ContractTest {
                   if (outcome instanceof CommitOutcome.Applied) {
                     break;
                   }
+                  var mismatch = assertInstanceOf(CommitOutcome.Mismatch.class, outcome);
                   entry =
-                      assertInstanceOf(CommitOutcome.Mismatch.class, outcome)
-                          .failed()
-                          .get(0)
+                      ContractAssertions.present(mismatch.failed().get(0), "the failed change")
                           .entry();
                 }
               }

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,7 @@ public abstract class LinearizabilityContract extends ContractTest {
   private static final int CLIENTS = 5;
   private static final int CALLS = 25;
 
-  private List<TableRevision> tables;
+  private List<TableRevision> tables = List.of();
 
   @Test
   void producesLinearizableHistories() throws Exception {
@@ -114,7 +115,7 @@ public abstract class LinearizabilityContract extends ContractTest {
     }
   }
 
-  private static Change change(ReadKey at, Entry seen, Random random) {
+  private static Change change(ReadKey at, @Nullable Entry seen, Random random) {
     Change.Kind kind =
         List.of(Change.Kind.PUT, Change.Kind.DELETE, Change.Kind.CHECK)
             .get(Math.max(0, random.nextInt(5) - 2));
@@ -173,7 +174,7 @@ public abstract class LinearizabilityContract extends ContractTest {
     Condition condition =
         change.expectation().equals(Expectation.any()) ? Condition.ALWAYS : Condition.ABSENT;
     if (change.expectation() instanceof Expectation.WrittenBy written) {
-      condition = Condition.equal("v", image(written.writeId()).get("v"));
+      condition = Condition.equal("v", version(written.writeId()));
     }
     return new Operation.Write(
         name(change.table(), change.key()), mutation, condition, Operation.Returns.NONE);
@@ -183,11 +184,15 @@ public abstract class LinearizabilityContract extends ContractTest {
     return new Key(table.toString().substring(0, 8), key.partition().utf8(), key.sort().utf8());
   }
 
-  private static Image image(Entry entry) {
+  private static Image image(@Nullable Entry entry) {
     return entry == null ? Image.ABSENT : image(entry.writeId());
   }
 
   private static Image image(WriteId id) {
-    return Image.v(Long.toHexString(id.low()));
+    return Image.v(version(id));
+  }
+
+  private static String version(WriteId id) {
+    return Long.toHexString(id.low());
   }
 }

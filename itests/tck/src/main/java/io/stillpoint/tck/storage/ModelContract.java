@@ -48,6 +48,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +68,7 @@ public abstract class ModelContract extends ContractTest {
   private final Model model = new Model(this::storage);
   private final List<TableId> tables = new ArrayList<>();
   private final List<TableRevision> outdated = new ArrayList<>();
-  private Random random;
+  private final Random random = new Random();
   private int lastIndex = Spaces.FIRST_INDEX;
 
   /** Returns the given keys, and two of the greatest length that differ only in their last byte. */
@@ -82,7 +83,7 @@ public abstract class ModelContract extends ContractTest {
   @Test
   void behavesLikeReferenceModel() throws IOException {
     long seed = seed();
-    random = new Random(seed);
+    random.setSeed(seed);
     long prefix = UUID.randomUUID().getMostSignificantBits();
     for (long suffix = 0xFE; suffix <= 0x100; suffix++) {
       tables.add(
@@ -386,7 +387,7 @@ public abstract class ModelContract extends ContractTest {
         new EntryKey(pick(PARTITIONS), pick(SORTS)));
   }
 
-  private Entry expected(ReadKey at) {
+  private @Nullable Entry expected(ReadKey at) {
     return model.space(at.table(), at.space()).get(at.key());
   }
 

@@ -24,6 +24,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.LargeEntries;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -225,7 +227,7 @@ public abstract class RangeContract extends ContractTest {
     }
   }
 
-  private List<Entry> scan(KeyRange.Segment segment, int limit) {
+  private List<Entry> scan(KeyRange.@Nullable Segment segment, int limit) {
     List<Entry> entries = new ArrayList<>();
     EntryKey from = null;
     while (true) {
@@ -290,12 +292,13 @@ public abstract class RangeContract extends ContractTest {
     KeyRange all = new KeyRange.OfSpace(null, null);
     for (Entry entry : range(all, 1000, 1 << 20, Fetch.KEYS).entries()) {
       assertEquals(Bytes.EMPTY, entry.value());
-      assertEquals(model.get(entry.key()).writeId(), entry.writeId());
+      assertEquals(Lookups.require(model, entry.key()).writeId(), entry.writeId());
     }
     List<Entry> headers = range(all, 1000, 1 << 20, Fetch.HEADERS).entries();
     assertEquals(model.size(), headers.size());
     for (Entry entry : headers) {
-      assertEquals(model.get(entry.key()).value().slice(0, EntryHeader.LENGTH), entry.value());
+      assertEquals(
+          Lookups.require(model, entry.key()).value().slice(0, EntryHeader.LENGTH), entry.value());
     }
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.Operation.Returns;
 import io.stillpoint.tck.history.Operation.Write;
 import io.stillpoint.tck.history.View;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The effect of an operation on one key, together with what the client observed there. Immutable.
@@ -13,22 +14,22 @@ sealed interface KeyAccess {
   Key key();
 
   /** Returns the resulting image, or null if this access is impossible in state {@code before}. */
-  Image apply(Image before);
+  @Nullable Image apply(Image before);
 
   boolean isReadOnly();
 
   /** Returns the image that the client received, or null if it received none. */
-  Image observed();
+  @Nullable Image observed();
 
   /** A write that may have taken effect; {@code returned} is null if no item was returned. */
-  record AppliedWrite(Write write, Image returned) implements KeyAccess {
+  record AppliedWrite(Write write, @Nullable Image returned) implements KeyAccess {
     @Override
     public Key key() {
       return write.key();
     }
 
     @Override
-    public Image apply(Image before) {
+    public @Nullable Image apply(Image before) {
       if (!write.condition().holds(before)) {
         return null;
       }
@@ -48,20 +49,20 @@ sealed interface KeyAccess {
     }
 
     @Override
-    public Image observed() {
+    public @Nullable Image observed() {
       return returned;
     }
   }
 
   /** A write whose condition failed; {@code seen} is null if the item was not reported. */
-  record FailedCondition(Write write, Image seen) implements KeyAccess {
+  record FailedCondition(Write write, @Nullable Image seen) implements KeyAccess {
     @Override
     public Key key() {
       return write.key();
     }
 
     @Override
-    public Image apply(Image before) {
+    public @Nullable Image apply(Image before) {
       boolean possible = !write.condition().holds(before) && (seen == null || seen.equals(before));
       return possible ? before : null;
     }
@@ -72,7 +73,7 @@ sealed interface KeyAccess {
     }
 
     @Override
-    public Image observed() {
+    public @Nullable Image observed() {
       return seen;
     }
   }
@@ -80,7 +81,7 @@ sealed interface KeyAccess {
   /** A read of one key. */
   record ItemRead(Key key, View view, Image image) implements KeyAccess {
     @Override
-    public Image apply(Image before) {
+    public @Nullable Image apply(Image before) {
       return before.project(view).equals(image) ? before : null;
     }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.history.check;
 
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.check.Frontier.Config;
@@ -13,6 +14,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the actions of a key set are linearizable (Herlihy and Wing, 1990).
@@ -65,7 +67,7 @@ final class LinearizabilitySearch {
     }
 
     /** Returns the resulting state, or null if the action is impossible in the given state. */
-    List<Image> apply(List<Image> state) {
+    @Nullable List<Image> apply(List<Image> state) {
       Image[] after = null;
       for (int i = 0; i < positions.length; i++) {
         Image before = state.get(positions[i]);
@@ -144,7 +146,7 @@ final class LinearizabilitySearch {
    * Returns the configurations in which the slot's action has taken effect, or null if the step
    * limit is reached.
    */
-  private Frontier extend(List<Config> configs, int slot, Frontier visited) {
+  private @Nullable Frontier extend(List<Config> configs, int slot, Frontier visited) {
     Frontier next = new Frontier();
     long bit = 1L << slot;
     Transition transition = inFlight[slot];
@@ -248,7 +250,7 @@ final class LinearizabilitySearch {
     return new Config(state, settled, used);
   }
 
-  private int slotOf(Transition transition) {
+  private int slotOf(@Nullable Transition transition) {
     for (int i = 0; i < SLOTS; i++) {
       if (inFlight[i] == transition) {
         return i;
@@ -274,7 +276,8 @@ final class LinearizabilitySearch {
       if (action.optional() && observations.isIrrelevant(action)) {
         continue;
       }
-      int[] keyPositions = action.parts().stream().mapToInt(p -> positions.get(p.key())).toArray();
+      int[] keyPositions =
+          action.parts().stream().mapToInt(p -> Lookups.require(positions, p.key())).toArray();
       Transition transition = new Transition(action, keyPositions);
       events.add(new Event(action.entry().invoked(), false, transition));
       if (!action.optional()) {

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.history.check;
 
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.history.Condition;
 import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
@@ -66,7 +67,7 @@ final class Observations {
   }
 
   private boolean isUnobserved(KeyAccess part) {
-    KeyObservations key = keys.get(part.key());
+    KeyObservations key = Lookups.require(keys, part.key());
     if (key.hasIndirectObservation
         || !(part instanceof KeyAccess.AppliedWrite written)
         || !(written.write().mutation() instanceof Mutation.Put put)) {

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.history.check;
 
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.Mutation;
@@ -68,7 +69,8 @@ final class PartialTransactionChecker {
         continue;
       }
       boolean explained =
-          writers.get(part.key()).stream().anyMatch(w -> explains(w, other, transaction, snapshot));
+          Lookups.require(writers, part.key()).stream()
+              .anyMatch(w -> explains(w, other, transaction, snapshot));
       if (!explained) {
         findings.add(
             new Finding(

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.history.check;
 
+import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.Values;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a table definition that the checker needs.
@@ -27,7 +29,8 @@ public record TableModel(String name, String hash, String range, List<IndexModel
    * @param keys the key attributes and their DynamoDB types, such as {@code {g=S}}
    * @param projected the projected non-key attributes; null for all
    */
-  public record IndexModel(String name, Map<String, String> keys, Set<String> projected) {}
+  public record IndexModel(
+      String name, Map<String, String> keys, @Nullable Set<String> projected) {}
 
   /** Returns the names of the primary key attributes. */
   public Set<String> keyAttributes() {
@@ -36,7 +39,8 @@ public record TableModel(String name, String hash, String range, List<IndexModel
 
   /** Extracts an item's primary key. */
   public Key keyOf(Map<String, String> item) {
-    return new Key(name, item.get(hash), range.isEmpty() ? "" : item.get(range));
+    return new Key(
+        name, Lookups.require(item, hash), range.isEmpty() ? "" : Lookups.require(item, range));
   }
 
   /** Extracts an item's non-key attributes. */

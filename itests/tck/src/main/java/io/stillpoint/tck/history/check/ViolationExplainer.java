@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a linearizability violation into a readable finding with supporting operations. */
 final class ViolationExplainer {
@@ -67,7 +68,7 @@ final class ViolationExplainer {
   }
 
   /** Returns the first key access that no possible state allows, or null if each is valid alone. */
-  private static KeyAccess findContradictedAccess(
+  private static @Nullable KeyAccess findContradictedAccess(
       KeySet keySet, LinearizabilitySearch.Violation violation) {
     for (KeyAccess part : violation.action().parts()) {
       int position = keySet.keys().indexOf(part.key());
@@ -157,7 +158,7 @@ final class ViolationExplainer {
    * Returns the latest acknowledged write between the writers of the observed value and the failing
    * operation, or null. Such a write shows that the value was stale.
    */
-  private Entry findInterveningWrite(Entry failing, Key key, List<Entry> writers) {
+  private @Nullable Entry findInterveningWrite(Entry failing, Key key, List<Entry> writers) {
     long after = writers.stream().mapToLong(Entry::returned).max().orElse(Long.MIN_VALUE);
     Entry newest = null;
     for (Entry entry : history) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
@@ -16,31 +17,31 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 final class SdkExpressions {
   private final Map<String, String> names = new HashMap<>();
   private final Map<String, AttributeValue> values = new HashMap<>();
-  private final String condition;
-  private final String update;
+  private final @Nullable String condition;
+  private final @Nullable String update;
 
   SdkExpressions(String hash, Mutation mutation, Condition condition) {
     this.condition = condition(hash, condition);
     this.update = mutation instanceof Mutation.Update u ? update(u) : null;
   }
 
-  String condition() {
+  @Nullable String condition() {
     return condition;
   }
 
-  String update() {
+  @Nullable String update() {
     return update;
   }
 
-  Map<String, String> names() {
+  @Nullable Map<String, String> names() {
     return names.isEmpty() ? null : names;
   }
 
-  Map<String, AttributeValue> values() {
+  @Nullable Map<String, AttributeValue> values() {
     return values.isEmpty() ? null : values;
   }
 
-  private String condition(String hash, Condition source) {
+  private @Nullable String condition(String hash, Condition source) {
     if (source instanceof Condition.Absent) {
       return "attribute_not_exists(" + name(hash) + ")";
     } else if (source instanceof Condition.Exists) {

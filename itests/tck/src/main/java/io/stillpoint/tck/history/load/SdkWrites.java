@@ -9,6 +9,7 @@ import io.stillpoint.tck.history.Operation.Write;
 import io.stillpoint.tck.history.Outcome;
 import io.stillpoint.tck.history.check.TableModel;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
@@ -134,7 +135,7 @@ final class SdkWrites {
     return item.build();
   }
 
-  private static ReturnValuesOnConditionCheckFailure onFailure(Condition condition) {
+  private static @Nullable ReturnValuesOnConditionCheckFailure onFailure(Condition condition) {
     return condition instanceof Condition.Always
         ? null
         : ReturnValuesOnConditionCheckFailure.ALL_OLD;
