@@ -9,6 +9,7 @@ import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.mongodb.testing.MongoProcess;
 import io.stillpoint.mongodb.testing.ReplicaSet;
 import io.stillpoint.mongodb.testing.ShardedCluster;
+import io.stillpoint.support.concurrent.Lookups;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,7 +142,7 @@ final class MongoShardsBenchmark {
           Goal.atMost(
               "Busiest of " + shards.size() + " shards per put",
               "of one shard",
-              GOALS.get(shards.size())),
+              Lookups.require(GOALS, shards.size())),
           ratio);
     }
   }

@@ -25,6 +25,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import org.sqlite.jdbc4.JDBC4Connection;
 
 /** Compares the read rate of a snapshot with direct scans of the same data. */
@@ -131,8 +132,7 @@ final class SnapshotBenchmark {
   static long readSnapshot(BackendInstance instance, StoredTable table, boolean byKey) {
     long items = 0;
     try (TableSnapshot snapshot =
-            instance
-                .snapshots()
+            Objects.requireNonNull(instance.snapshots(), "the backend has no snapshots")
                 .openTableSnapshot(
                     table.account(), table.name(), Deadline.after(Duration.ofSeconds(30)));
         EntryCursor cursor = byKey ? snapshot.items() : snapshot.itemsInAnyOrder()) {

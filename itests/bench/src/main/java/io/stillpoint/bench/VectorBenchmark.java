@@ -46,6 +46,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Compares SearchVectors over HTTP with a JDBC cursor that only reads the same index entries. */
 record VectorBenchmark(Report report, Scratch folder, String backend, List<Size> sizes) {
@@ -80,10 +81,14 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
         // SQLite numbers the tables in the order of their creation.
         benchmark.measure(
             tables,
-            sqlite,
-            table ->
-                "SELECT k, w, v FROM x" + (tables.indexOf(table) + 1) + "_" + Spaces.FIRST_INDEX,
-            "k");
+            new Baseline(
+                sqlite,
+                table ->
+                    "SELECT k, w, v FROM x"
+                        + (tables.indexOf(table) + 1)
+                        + "_"
+                        + Spaces.FIRST_INDEX,
+                "k"));
       }
     }
   }
@@ -100,12 +105,13 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
         connection.setAutoCommit(false);
         benchmark.measure(
             tables,
-            connection,
-            table ->
-                "SELECT p, t, w, v FROM "
-                    + BulkLoader.postgresRelation(table)
-                        .replace("_items", "_x" + Spaces.FIRST_INDEX),
-            "p, d");
+            new Baseline(
+                connection,
+                table ->
+                    "SELECT p, t, w, v FROM "
+                        + BulkLoader.postgresRelation(table)
+                            .replace("_items", "_x" + Spaces.FIRST_INDEX),
+                "p, d"));
       }
     }
   }
@@ -115,7 +121,7 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
         MongoServer mongo = new MongoServer()) {
       mongo.configureAsDefault(folder);
       VectorBenchmark benchmark = new VectorBenchmark(report, folder, "MongoDB", SMALL);
-      benchmark.measure(benchmark.load(mongo::open), null, null, null);
+      benchmark.measure(benchmark.load(mongo::open), null);
     }
   }
 
@@ -124,7 +130,7 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
         CassandraServer cassandra = new CassandraServer()) {
       cassandra.configureAsDefault(folder);
       VectorBenchmark benchmark = new VectorBenchmark(report, folder, "Cassandra", SMALL);
-      benchmark.measure(benchmark.load(() -> cassandra.open(Interceptor.NONE)), null, null, null);
+      benchmark.measure(benchmark.load(() -> cassandra.open(Interceptor.NONE)), null);
     }
   }
 
@@ -181,23 +187,26 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
     }
   }
 
-  /** Measures each size. The JDBC connection, query and key columns are unused for small ones. */
-  private void measure(
-      List<StoredTable> tables, Connection jdbc, Function<StoredTable, String> select, String key)
-      throws Exception {
+  /**
+   * How to read a table's vector index directly, for comparison. {@code key} lists its key columns.
+   */
+  private record Baseline(Connection jdbc, Function<StoredTable, String> select, String key) {}
+
+  /** Measures each size, and compares the large one with the baseline if there is one. */
+  private void measure(List<StoredTable> tables, @Nullable Baseline baseline) throws Exception {
     try (ServerProcess server = ServerProcess.startOn(folder, "")) {
       server.shell().awaitInstances();
       for (Size size : sizes) {
         report.heading("vectors on %s: %s, COSINE, TopK 10", backend, size.table());
         Contender search =
             Contender.scan("search", size.vectors(), () -> search(server.client(), size));
-        if (size.vectors() == VECTORS) {
-          String sql = select.apply(tables.get(sizes.indexOf(size)));
+        if (baseline != null && size.vectors() == VECTORS) {
+          String sql = baseline.select().apply(tables.get(sizes.indexOf(size)));
           Comparison rates =
               report.compare(
                   search,
-                  cursor("JDBC by key", size, jdbc, sql + " ORDER BY " + key),
-                  cursor("JDBC in any order", size, jdbc, sql));
+                  cursor("JDBC by key", size, baseline.jdbc(), sql + " ORDER BY " + baseline.key()),
+                  cursor("JDBC in any order", size, baseline.jdbc(), sql));
           String metric = "Search of " + size.table() + " on " + backend;
           report.evaluate(Goal.atLeast(metric, "JDBC by key", 0.7), rates.ratios(0, 1));
           report.evaluate(Goal.atLeast(metric, "JDBC in any order", 0.7), rates.ratios(0, 2));

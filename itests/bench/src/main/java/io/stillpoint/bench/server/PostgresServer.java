@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
 /**
@@ -27,10 +28,12 @@ public final class PostgresServer implements AutoCloseable {
   private final Scratch folder = Scratch.create("postgres");
   private final EmbeddedPostgres server;
   private int databaseCount;
-  private String database;
+
+  /** The database that was created last, or empty before the first. */
+  private String database = "";
 
   /** Null without an added delay. */
-  private DelayProxy proxy;
+  private @Nullable DelayProxy proxy;
 
   public PostgresServer() throws IOException, SQLException {
 

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A temporary folder on disk. Closing it deletes the folder and its contents. */
 public record Scratch(Path path) implements AutoCloseable {
@@ -54,7 +55,7 @@ public record Scratch(Path path) implements AutoCloseable {
    * @param config the instance's file, whose name selects the backend
    * @param bundle the backend's jar, or null if the server ships it
    */
-  public void configureDefault(Path config, Path bundle) throws IOException {
+  public void configureDefault(Path config, @Nullable Path bundle) throws IOException {
     Properties values = new Properties();
     values.load(new StringReader(Files.readString(config)));
     String instance = values.getProperty("instance", "").strip();

@@ -86,7 +86,7 @@ public final class Chart {
 
   private void drawPanel(Workload workload, int left, int top) {
     text("panel", left, top, workload.title());
-    ToDoubleFunction<Scenario> rate = scenario -> results.of(scenario).get(workload).rate();
+    ToDoubleFunction<Scenario> rate = scenario -> results.require(scenario, workload).rate();
     double highest = bars(workload).stream().mapToDouble(rate).max().orElseThrow();
     int baseline = top + 3;
     for (Scenario bar : bars(workload)) {

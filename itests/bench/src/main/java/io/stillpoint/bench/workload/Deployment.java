@@ -22,9 +22,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a server and its database on new folders, with the tables that the workloads need. */
 public final class Deployment implements Closeable {
@@ -35,20 +37,20 @@ public final class Deployment implements Closeable {
   private final WorkloadOptions options;
   private final Deque<Closeable> resources = new ArrayDeque<>();
 
-  private Scratch folder;
+  private final Scratch folder;
 
   /** Null for other backends. */
-  private PostgresServer postgres;
+  private @Nullable PostgresServer postgres;
 
-  public Deployment(Backend backend, WorkloadOptions options) {
+  public Deployment(Backend backend, WorkloadOptions options) throws IOException {
     this.backend = backend;
     this.options = options;
+    folder = Scratch.create("workloads");
+    resources.push(folder::close);
   }
 
   /** Starts and loads the server, which this object owns. */
   public ServerProcess start() throws Exception {
-    folder = Scratch.create("workloads");
-    resources.push(folder::close);
     Callable<BackendInstance> database = startDatabase(folder);
     ServerProcess server = startServer(folder);
     BenchTable.createTable(server.client());
@@ -110,16 +112,18 @@ public final class Deployment implements Closeable {
   }
 
   /** Returns a function that opens the database in this JVM, or null if that is impossible. */
-  private Callable<BackendInstance> startDatabase(Scratch folder) throws Exception {
+  private @Nullable Callable<BackendInstance> startDatabase(Scratch folder) throws Exception {
     return switch (backend) {
       case DYNOXIDE -> null;
       case CUSTOM -> {
-        folder.configureDefault(options.config, options.bundle);
+        folder.configureDefault(
+            Objects.requireNonNull(options.config, "--config is required"), options.bundle);
         yield null;
       }
       case SQLITE -> () -> Instances.openSqlite(folder);
       case POSTGRES -> {
-        postgres = new PostgresServer();
+        PostgresServer postgres = new PostgresServer();
+        this.postgres = postgres;
         resources.push(postgres::close);
         if (options.delayMillis > 0) {
           postgres.addDelay(Duration.ofMillis(options.delayMillis));

@@ -23,7 +23,7 @@ public record ResultTables(Results results) {
   }
 
   private String formatLatency(Scenario scenario, Workload workload) {
-    Figures measured = results.of(scenario).get(workload);
+    Figures measured = results.require(scenario, workload);
     return String.format(Locale.ROOT, "%.2f / %.1f", measured.p50Millis(), measured.p99Millis());
   }
 

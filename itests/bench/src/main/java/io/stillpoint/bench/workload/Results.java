@@ -1,5 +1,6 @@
 package io.stillpoint.bench.workload;
 
+import io.stillpoint.support.concurrent.Lookups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,9 +53,14 @@ public final class Results {
     return figures.getOrDefault(scenario, Map.of());
   }
 
+  /** Returns the figures of a workload that has been measured. */
+  Figures require(Scenario scenario, Workload workload) {
+    return Lookups.require(of(scenario), workload);
+  }
+
   /** Formats a measured rate and, if known, its ratio to dynoxide's under the same load. */
   String formatRate(Scenario scenario, Workload workload) {
-    double rate = of(scenario).get(workload).rate();
+    double rate = require(scenario, workload).rate();
     Figures peer = of(scenario.on(Backend.DYNOXIDE)).get(workload);
     return peer == null || scenario.backend() == Backend.DYNOXIDE
         ? String.format(Locale.ROOT, "%,.0f", rate)

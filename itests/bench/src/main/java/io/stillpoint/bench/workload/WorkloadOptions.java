@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The command-line options of the workload benchmark. Picocli sets the fields. */
@@ -16,20 +17,20 @@ public final class WorkloadOptions {
       paramLabel = "NAME",
       description =
           "Any of ${COMPLETION-CANDIDATES}. Default: custom with --config, or the others.")
-  List<Backend> backends;
+  @Nullable List<Backend> backends;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description =
           "An instance's file, named PID-NAME.cfg as in etc/. Its database must be empty.")
-  Path config;
+  @Nullable Path config;
 
   @Option(
       names = "--bundle",
       paramLabel = "JAR",
       description = "The backend for --config, unless the server ships it.")
-  Path bundle;
+  @Nullable Path bundle;
 
   @Option(
       names = "--workloads",
@@ -86,7 +87,7 @@ public final class WorkloadOptions {
       names = "--results",
       paramLabel = "FILE",
       description = "Add the figures to this file, and report on all that it holds.")
-  public Path results;
+  public @Nullable Path results;
 
   @Option(
       names = "--chart",

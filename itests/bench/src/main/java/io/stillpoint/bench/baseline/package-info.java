@@ -1,0 +1,3 @@
+/** The baselines with which the server is compared. */
+@org.jspecify.annotations.NullMarked
+package io.stillpoint.bench.baseline;

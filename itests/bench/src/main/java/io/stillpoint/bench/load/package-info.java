@@ -1,0 +1,3 @@
+/** Generates requests. */
+@org.jspecify.annotations.NullMarked
+package io.stillpoint.bench.load;

@@ -1,0 +1,3 @@
+/** Takes and compares measurements. */
+@org.jspecify.annotations.NullMarked
+package io.stillpoint.bench.measure;

@@ -1,0 +1,3 @@
+/** Measures the standard workloads, and presents the results. */
+@org.jspecify.annotations.NullMarked
+package io.stillpoint.bench.workload;
