@@ -800,7 +800,7 @@ Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoi
                   <artifactId>error_prone_core</artifactId>
                   <version>${errorprone.version}</version>
                 </path>
-                <!-- Checks the modules whose descriptor has @NullMarked. -->
+                <!-- Checks the modules and packages that are @NullMarked. -->
                 <path>
                   <groupId>com.uber.nullaway</groupId>
                   <artifactId>nullaway</artifactId>

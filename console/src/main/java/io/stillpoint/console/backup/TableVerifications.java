@@ -41,7 +41,7 @@ public final class TableVerifications extends ReadOnlyCommand {
       text.row(
           last.account(),
           last.table(),
-          last.scope(),
+          last.scope().label(),
           Formats.time(last.time()),
           Formats.count(last.items()),
           Formats.count(last.mismatches()),

@@ -53,7 +53,7 @@ public final class TableVerify extends JobCommand {
         require(verifierService).list().stream()
             .filter(
                 last -> last.account().equals(job.account()) && last.table().equals(job.table()))
-            .filter(last -> archive || last.scope().equals("table"))
+            .filter(last -> archive || last.scope() == TableVerifier.Scope.TABLE)
             .toList();
     String text = output.render(results, TableVerifications::format);
     if (results.stream().anyMatch(last -> last.unrepaired() > 0)) {

@@ -29,6 +29,7 @@ public final class EndpointCheck implements HealthCheck {
     if (endpoint == null) {
       return new Result(CRITICAL, "The HTTP bundle is not running.");
     }
+    // The console does not import the http bundle, whose Endpoint defines these properties.
     if (!"LISTENING".equals(endpoint.getProperty("stillpoint.http.status"))) {
       return new Result(CRITICAL, String.valueOf(endpoint.getProperty("stillpoint.http.reason")));
     }

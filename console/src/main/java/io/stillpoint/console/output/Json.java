@@ -3,6 +3,7 @@ package io.stillpoint.console.output;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,6 +18,7 @@ import com.fasterxml.jackson.databind.util.StdConverter;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.JobState;
@@ -48,8 +50,15 @@ public final class Json {
           .addMixIn(JobSummary.class, JobStage.class)
           .addMixIn(SwapSummary.class, EmptyPhase.class)
           .addMixIn(BackupSummary.class, EmptyConsistency.class)
+          .addMixIn(TableVerifier.Scope.class, Labeled.class)
           .addMixIn(SwapPlan.class, PlanEstimate.class)
           .build();
+
+  /** Writes an enum constant as its label. */
+  private interface Labeled {
+    @JsonValue
+    String label();
+  }
 
   private Json() {}
 

@@ -144,7 +144,7 @@ public final class StatusApi {
               .map(
                   last ->
                       new Verified(
-                          last.scope(),
+                          last.scope().label(),
                           last.time(),
                           last.items(),
                           last.mismatches(),

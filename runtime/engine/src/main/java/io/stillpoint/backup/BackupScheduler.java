@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupCatalog.Backup;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.config.Schedule;
+import io.stillpoint.backup.config.Schedule.Task;
 import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.store.BackupException;
@@ -40,21 +41,23 @@ record BackupScheduler(BackupContext context, BackupService service) {
           context.catalog().list().stream()
               .filter(backup -> backup.info().schedule().equals(schedule.name()))
               .collect(Collectors.groupingBy(backup -> backup.info().table().id()));
-      Set<TableId> verified = schedule.job().equals("backup") ? null : verified(schedule, now);
+      boolean backsUp = schedule.task() == Task.BACKUP;
+      Set<TableId> verified = backsUp ? Set.of() : verified(schedule, now);
       for (TableRegistration table : context.host().registrations()) {
+        if (!schedule.covers(table.name())) {
+          continue;
+        }
         try {
-          if (verified == null && schedule.covers(table.name())) {
+          if (backsUp) {
             apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now);
-          } else if (verified != null
-              && schedule.covers(table.name())
-              && !verified.contains(table.table())) {
+          } else if (!verified.contains(table.table())) {
             start(schedule, table, now);
           }
         } catch (StorageException | ServiceException | BackupException e) {
           problems.add(
               "Schedule '"
                   + schedule.name()
-                  + (verified == null ? "' cannot back up '" : "' cannot verify '")
+                  + (backsUp ? "' cannot back up '" : "' cannot verify '")
                   + table.name()
                   + "': "
                   + e.getMessage());
@@ -105,7 +108,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .forEach(job -> tables.add(job.table().id()));
     new Verifications(context.host())
         .list().stream()
-            .filter(last -> last.archive() == schedule.job().equals("verify-archive"))
+            .filter(last -> last.archive() == (schedule.task() == Task.VERIFY_ARCHIVE))
             .filter(last -> !last.time().isBefore(schedule.periodStart(now)))
             .forEach(last -> tables.add(last.table()));
     return tables;
@@ -114,8 +117,8 @@ record BackupScheduler(BackupContext context, BackupService service) {
   private void start(Schedule schedule, TableRegistration table, Instant now) {
     Instant period = schedule.periodStart(now);
     BackupJob.Kind kind =
-        schedule.job().equals("backup") ? BackupJob.Kind.BACKUP : BackupJob.Kind.VERIFY;
-    boolean archive = schedule.job().equals("verify-archive");
+        schedule.task() == Task.BACKUP ? BackupJob.Kind.BACKUP : BackupJob.Kind.VERIFY;
+    boolean archive = schedule.task() == Task.VERIFY_ARCHIVE;
     // All servers compute the same job ID, so the queue accepts one. The epoch keeps it unique
     // after a database restore.
     Instant due =

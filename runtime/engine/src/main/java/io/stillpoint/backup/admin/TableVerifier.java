@@ -4,16 +4,28 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Jobs;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Verifies tables while they serve. Methods block and throw {@link AdminException}. Thread-safe.
  */
 @org.osgi.annotation.versioning.ProviderType
 public interface TableVerifier {
+  /** What a verification has examined. */
+  enum Scope {
+    /** The items and their derived entries. */
+    TABLE,
+    ARCHIVE;
+
+    /** Returns the word for the shell, JSON and metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /**
    * The result of a table's last verification, or of its last comparison with its archive.
    *
-   * @param scope {@code table} or {@code archive}
    * @param time when it started
    * @param mismatches the number of all mismatches, including the repaired ones
    * @param findings describes up to 100 mismatches; contains item keys, so it must not be logged
@@ -21,7 +33,7 @@ public interface TableVerifier {
   record Summary(
       String account,
       String table,
-      String scope,
+      Scope scope,
       Instant time,
       long items,
       long mismatches,

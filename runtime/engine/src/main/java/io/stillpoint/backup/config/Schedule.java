@@ -13,16 +13,27 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Calls for one backup or verification of each matching table, in any account, per period.
  *
- * @param job {@code backup}, {@code verify} or {@code verify-archive}
  * @param at the UTC time of day to which periods are aligned
  * @param keep the number of complete backups to retain per table
  */
 public record Schedule(
-    String name, String job, List<Placement> tables, Duration every, LocalTime at, int keep) {
+    String name, Task task, List<Placement> tables, Duration every, LocalTime at, int keep) {
+  /** What a schedule does to each table, as its key {@code job} says. */
+  public enum Task {
+    BACKUP,
+    VERIFY,
+    VERIFY_ARCHIVE;
+
+    private static Task parse(String word) {
+      return valueOf(word.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+  }
+
   private static final String NAME = "[\\w-]{1,64}";
 
   static final SettingsSchema SCHEMA = new SettingsSchema();
@@ -72,7 +83,7 @@ public record Schedule(
     String period = values.get(EVERY.named(name));
     return new Schedule(
         name,
-        values.get(JOB.named(name)),
+        Task.parse(values.get(JOB.named(name))),
         values.get(TABLES.named(name)).stream().map(pattern -> new Placement(pattern, "")).toList(),
         Duration.parse((period.endsWith("d") ? "P" : "PT") + period),
         LocalTime.parse(values.get(AT.named(name))),

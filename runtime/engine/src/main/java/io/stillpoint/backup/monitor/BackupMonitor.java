@@ -6,6 +6,7 @@ import io.stillpoint.backup.BackupCatalog;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.JobStatus;
+import io.stillpoint.backup.config.Schedule;
 import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupException;
@@ -80,7 +81,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
 
   private boolean isScheduled(String table) {
     return service.stores().settings().schedules().stream()
-        .anyMatch(schedule -> schedule.job().equals("backup") && schedule.covers(table));
+        .anyMatch(schedule -> schedule.task() == Schedule.Task.BACKUP && schedule.covers(table));
   }
 
   private Map<TableId, Instant> latestBackups() {

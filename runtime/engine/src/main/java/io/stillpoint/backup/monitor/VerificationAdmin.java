@@ -92,7 +92,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
     return new Summary(
         row.account(),
         row.name(),
-        result.archive() ? "archive" : "table",
+        result.archive() ? Scope.ARCHIVE : Scope.TABLE,
         result.time(),
         result.items(),
         result.mismatches(),
@@ -105,7 +105,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
     List<Metric> metrics = new ArrayList<>();
     for (Summary last : list()) {
       Map<String, String> labels =
-          Map.of("account", last.account(), "table", last.table(), "scope", last.scope());
+          Map.of("account", last.account(), "table", last.table(), "scope", last.scope().label());
       double age = Duration.between(last.time(), service.now()).toMillis() / 1000.0;
       metrics.add(
           new Metric("verification_age_seconds", "Age of the last verification", labels, age));
@@ -128,7 +128,7 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
           .map(
               last ->
                   "The %s verification of '%s' found mismatches: %d; see table:verifications."
-                      .formatted(last.scope(), last.table(), last.unrepaired()))
+                      .formatted(last.scope().label(), last.table(), last.unrepaired()))
           .forEach(problems::add);
       problems.addAll(BackupMonitor.failures(service, host, Kind.VERIFY));
     } catch (AdminException | StorageException | ServiceException e) {
