@@ -17,6 +17,7 @@ module io.stillpoint.console {
   requires static org.apache.felix.configadmin;
   requires static org.apache.felix.framework;
   requires static org.apache.felix.gogo.runtime;
+  requires static org.jspecify;
   requires static org.osgi.service.component;
   requires static org.osgi.service.component.annotations;
 }

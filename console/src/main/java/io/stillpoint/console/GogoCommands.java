@@ -69,7 +69,10 @@ public final class GogoCommands {
   }
 
   void removeCommand(Map<String, ?> command) {
-    functions.remove(Shell.nameIn(command)).unregister();
+    ServiceRegistration<?> function = functions.remove(Shell.nameIn(command));
+    if (function != null) {
+      function.unregister();
+    }
   }
 
   /**

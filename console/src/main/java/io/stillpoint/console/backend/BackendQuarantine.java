@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -38,7 +39,7 @@ public final class BackendQuarantine extends ShellCommand {
       names = "--lift",
       paramLabel = "INSTANCE",
       description = "Clear the instance's failures and end its quarantine now.")
-  String instance;
+  @Nullable String instance;
 
   @Mixin OutputFormat output;
 

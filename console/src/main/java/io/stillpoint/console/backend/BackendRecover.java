@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -43,13 +44,13 @@ public final class BackendRecover extends ShellCommand {
   @Reference Instances instances;
 
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "The table to recover.")
-  String table;
+  @Nullable String table;
 
   @Option(
       names = "--use",
       paramLabel = "INSTANCE",
       description = "Serve the copy on this instance. Adopts an unregistered table.")
-  String instance;
+  @Nullable String instance;
 
   @Option(names = "--forget", description = "Free the name of a table that has no complete copy.")
   boolean forget;
@@ -67,17 +68,17 @@ public final class BackendRecover extends ShellCommand {
 
   @Override
   protected String execute() {
-    if (table == null
-        ? instance != null || forget || discardWrites
-        : forget == (instance != null)) {
+    boolean noOptions = instance == null && !forget && !discardWrites;
+    boolean oneRemedy = forget != (instance != null);
+    if (table == null ? !noOptions : !oneRemedy) {
       throw usageError("Specify a TABLE with either --use or --forget, or none of them.");
     }
     Recovery recovery = require(recoveryService);
     List<String> actions = new ArrayList<>();
-    if (forget) {
+    if (table != null && forget) {
       recovery.forget(account.id(), table, discardWrites, dryRun);
       actions.add((dryRun ? "Would forget '" : "Forgot '") + table + "'.");
-    } else if (table != null) {
+    } else if (table != null && instance != null) {
       actions.add(use(recovery, account.id(), table, instance));
     } else {
       for (Disagreement found : recovery.disagreements()) {

@@ -11,6 +11,7 @@ import io.stillpoint.console.output.TextTable;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -32,7 +33,7 @@ public final class ArchiveList extends ReadOnlyCommand {
       arity = "0..1",
       paramLabel = "TABLE",
       description = "Show only this table's archives.")
-  String table;
+  @Nullable String table;
 
   @Mixin OutputFormat output;
 

@@ -7,6 +7,7 @@ import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.JobSummary;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
@@ -28,7 +29,7 @@ public final class BackupCreate extends JobCommand {
       names = "--name",
       paramLabel = "NAME",
       description = "The backup's name (default: the table's name).")
-  String name;
+  @Nullable String name;
 
   @Option(names = "--rate", paramLabel = "N", description = "Read at most N items per second.")
   long rate;

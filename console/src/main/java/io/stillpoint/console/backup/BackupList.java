@@ -12,6 +12,7 @@ import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -31,7 +32,7 @@ public final class BackupList extends ReadOnlyCommand {
   @Reference volatile Optional<Backups> backupService;
 
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's backups.")
-  String table;
+  @Nullable String table;
 
   @Mixin OutputFormat output;
 

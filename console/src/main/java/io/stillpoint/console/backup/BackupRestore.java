@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -42,26 +43,26 @@ public final class BackupRestore extends JobCommand {
       arity = "0..1",
       paramLabel = "BACKUP",
       description = "The backup's ID, ARN or unique name. With --time, the table's name.")
-  String source;
+  @Nullable String source;
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "NEW_TABLE",
       description = "The table to create in the source's account.")
-  String table;
+  @Nullable String table;
 
   @Option(
       names = "--on",
       paramLabel = "INSTANCE",
       description = "The instance (default: as for CreateTable; with --all, the former one).")
-  String instance;
+  @Nullable String instance;
 
   @Option(
       names = "--time",
       paramLabel = "TIME",
       description = "Restore from the table's archive: an ISO 8601 time, or latest.")
-  String time;
+  @Nullable String time;
 
   @Option(
       names = "--use",
@@ -80,8 +81,10 @@ public final class BackupRestore extends JobCommand {
 
   @Override
   protected String execute() {
-    if (all.selected ? source != null || time != null : table == null || all.hasOptions()) {
-      throw usageError("Specify either BACKUP and NEW_TABLE, or --all with its options.");
+    boolean validForAll = source == null && time == null;
+    boolean validForOneTable = table != null && !all.hasOptions();
+    if (all.selected ? !validForAll : !validForOneTable) {
+      throw wrongOperands();
     }
     if (time == null && !account.id().equals(new AccountOption().id())) {
       throw usageError("--account applies only to --time.");
@@ -94,21 +97,28 @@ public final class BackupRestore extends JobCommand {
         : super.execute();
   }
 
+  private RuntimeException wrongOperands() {
+    return usageError("Specify either BACKUP and NEW_TABLE, or --all with its options.");
+  }
+
   @Override
   String start() {
+    if (source == null || table == null) {
+      throw wrongOperands();
+    }
     return time == null
         ? require(backupService).restore(source, table, instance)
         : require(disasterRecoveryService)
             .restoreToTime(
                 account.id(),
                 source,
-                parseTime(),
+                parseTime(time),
                 sources.isEmpty() ? null : sources.get(0),
                 table,
                 instance);
   }
 
-  private Instant parseTime() {
+  private @Nullable Instant parseTime(String time) {
     try {
       return time.equals("latest") ? null : Instant.parse(time).truncatedTo(ChronoUnit.MILLIS);
     } catch (DateTimeException e) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options and the work of {@code backup:restore --all}. */
@@ -44,13 +45,13 @@ final class RestoreAll {
       names = "--master-key-file",
       paramLabel = "FILE",
       description = "With --all: the absolute path of the lost server's keys/master.key.")
-  Path masterKey;
+  @Nullable Path masterKey;
 
   @Option(
       names = "--from",
       paramLabel = "DEPLOYMENT",
       description = "With --all: the deployment, if several have used the store.")
-  String deployment;
+  @Nullable String deployment;
 
   @Option(names = "--deleted", description = "With --all: include the tables that were deleted.")
   boolean deleted;
@@ -61,7 +62,7 @@ final class RestoreAll {
 
   String execute(
       Optional<DisasterRecovery> service,
-      String instance,
+      @Nullable String instance,
       Set<String> sources,
       JobCommand command) {
     if (masterKey != null && !masterKey.isAbsolute()) {

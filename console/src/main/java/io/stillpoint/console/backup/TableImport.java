@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
@@ -49,13 +50,13 @@ public final class TableImport extends JobCommand {
       names = "--key",
       paramLabel = "KEY",
       description = "The partition key and optional sort key, as NAME:TYPE,NAME:TYPE.")
-  String key;
+  @Nullable String key;
 
   @Option(
       names = "--definition",
       paramLabel = "FILE",
       description = "A DescribeTable response or CreateTable request with the keys and indexes.")
-  Path definition;
+  @Nullable Path definition;
 
   @Option(names = "--csv", description = "Read CSV with a header line instead of DynamoDB JSON.")
   boolean csv;
@@ -70,27 +71,29 @@ public final class TableImport extends JobCommand {
       names = "--on",
       paramLabel = "INSTANCE",
       description = "The instance for the table (default: as for CreateTable).")
-  String instance;
+  @Nullable String instance;
 
   @Mixin AccountOption account;
 
   @Override
   String start() {
-    if ((key == null) == (definition == null)) {
-      throw usageError("Specify either --key or --definition.");
-    }
+    String tableJson = defineTable();
     return require(backupService)
         .importTable(
             new Backups.ImportRequest(
-                account.id(),
-                table,
-                path,
-                key == null ? readDefinition() : defineFromKey(),
-                csv ? delimiter : null,
-                instance));
+                account.id(), table, path, tableJson, csv ? delimiter : null, instance));
   }
 
-  private String readDefinition() {
+  private String defineTable() {
+    if (key != null && definition == null) {
+      return defineFromKey(key);
+    } else if (definition != null && key == null) {
+      return readDefinition(definition);
+    }
+    throw usageError("Specify either --key or --definition.");
+  }
+
+  private String readDefinition(Path definition) {
     if (!definition.isAbsolute()) {
       throw usageError("--definition needs an absolute path, because the server reads the file.");
     }
@@ -101,7 +104,7 @@ public final class TableImport extends JobCommand {
     }
   }
 
-  private String defineFromKey() {
+  private String defineFromKey(String key) {
     if (!key.matches(ATTRIBUTE + "(," + ATTRIBUTE + ")?")) {
       throw usageError("--key must look like id:S or id:S,time:N. The types are S, N and B.");
     }

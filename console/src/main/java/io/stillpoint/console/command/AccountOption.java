@@ -2,6 +2,7 @@ package io.stillpoint.console.command;
 
 import io.stillpoint.engine.request.Caller;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The {@code --account} option of commands that name a table. */
@@ -10,7 +11,7 @@ public final class AccountOption {
       names = "--account",
       paramLabel = "ACCOUNT",
       description = "The account that owns the table (default: " + Caller.DEFAULT_ACCOUNT + ").")
-  String id;
+  @Nullable String id;
 
   /** Returns the selected account ID. */
   public String id() {

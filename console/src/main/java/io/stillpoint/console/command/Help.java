@@ -1,6 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.console.output.TextTable;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -16,7 +17,7 @@ public final class Help extends ReadOnlyCommand {
   @Reference Shell shell;
 
   @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command to explain.")
-  String command;
+  @Nullable String command;
 
   @Override
   protected String execute() {

@@ -2,6 +2,8 @@ package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.Lookups;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +52,7 @@ public final class Shell {
 
   /** Returns the name in the service properties of a command. */
   public static String nameIn(Map<String, ?> properties) {
-    return (String) properties.get(CommandName.PROPERTY);
+    return (String) Lookups.require(properties, CommandName.PROPERTY);
   }
 
   /** Sets the user that the audit log records for commands run by the current thread. */
@@ -119,7 +121,7 @@ public final class Shell {
           ? command.execute()
           : AuditLog.run(actor, name, arguments, command::execute);
     } catch (AdminException e) {
-      throw CommandException.failed(e.getMessage());
+      throw CommandException.failed(Failures.message(e));
     }
   }
 
@@ -141,7 +143,7 @@ public final class Shell {
   private <T> T withCommand(String name, Function<ShellCommand, T> action) {
     ComponentServiceObjects<ShellCommand> instances = commands.get(name);
     ShellCommand command = instances == null ? null : instances.getService();
-    if (command == null) {
+    if (instances == null || command == null) {
       throw CommandException.failed(
           "Unknown command: " + name + ". Run 'help' to list the commands.");
     }

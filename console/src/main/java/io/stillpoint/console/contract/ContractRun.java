@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -48,7 +49,7 @@ public final class ContractRun extends ShellCommand {
       paramLabel = "INSTANCE",
       description =
           "Also test this PostgreSQL instance's database server. Its role needs CREATEDB.")
-  String instance;
+  @Nullable String instance;
 
   @Option(
       names = "--rows",
@@ -61,7 +62,7 @@ public final class ContractRun extends ShellCommand {
     if (!folder.isAbsolute()) {
       throw usageError("FOLDER must be an absolute path.");
     }
-    Map<String, String> environment = instance == null ? Map.of() : connectionSettings();
+    Map<String, String> environment = instance == null ? Map.of() : connectionSettings(instance);
     try {
       TckRunner.Result result =
           runner.run(folder, rows.pattern(), environment, ProgressReporter::printToSession);
@@ -77,7 +78,7 @@ public final class ContractRun extends ShellCommand {
   }
 
   /** Returns the instance's configuration as environment variables for the TCK. */
-  private Map<String, String> connectionSettings() {
+  private Map<String, String> connectionSettings(String instance) {
     BackendBundles bundles = require(bundleService);
     Map<String, String> configuration =
         bundles

@@ -29,6 +29,7 @@ import java.util.UUID;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -65,7 +66,7 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
    * @param size 0 if unknown, as on some network file systems
    * @param problem why the path cannot be written, or an empty string
    */
-  private record Disk(FileStore store, long free, long size, String problem) {}
+  private record Disk(@Nullable FileStore store, long free, long size, String problem) {}
 
   private Set<Path> paths() {
     Set<Path> paths = new LinkedHashSet<>();
@@ -89,7 +90,7 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
 
   private static Disk inspect(Path path) {
     Path existing = path.toAbsolutePath();
-    while (!Files.exists(existing)) {
+    while (!Files.exists(existing) && existing.getParent() != null) {
       existing = existing.getParent();
     }
     try {
@@ -106,9 +107,10 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
    * database file: closing it would release the locks that this process holds on it.
    */
   private static String tryWriting(Path existing) {
-    Path folder = Files.isDirectory(existing) ? existing : existing.getParent();
     // A backup store ignores such a name.
-    Path probe = folder.resolve("." + UUID.randomUUID() + ".part");
+    String name = "." + UUID.randomUUID() + ".part";
+    Path probe =
+        Files.isDirectory(existing) ? existing.resolve(name) : existing.resolveSibling(name);
     try (OutputStream out =
         Files.newOutputStream(
             probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {

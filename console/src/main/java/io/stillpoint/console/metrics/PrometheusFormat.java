@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +69,7 @@ public final class PrometheusFormat {
    *
    * @param statistics null if the engine is not running
    */
-  public static byte[] write(RequestStatistics statistics, List<Metric> metrics)
+  public static byte[] write(@Nullable RequestStatistics statistics, List<Metric> metrics)
       throws IOException {
     List<MetricSnapshot> families = new ArrayList<>(JVM.scrape().stream().toList());
     List<RequestCounts> requests = statistics == null ? List.of() : statistics.counts();

@@ -40,7 +40,7 @@ public final class MigrationStart extends ShellCommand {
   List<String> tables;
 
   @Option(names = "--from", required = true, paramLabel = "URL", description = "The source.")
-  String endpoint;
+  String endpoint = "";
 
   @Option(
       names = "--streams-from",

@@ -3,6 +3,7 @@ package io.stillpoint.console.probe;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -11,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +27,7 @@ public final class Probe<T> {
 
   private final String name;
   private final Supplier<T> source;
-  private FutureTask<T> latest;
+  private @Nullable FutureTask<T> latest;
   private volatile long finishedNanos;
 
   public Probe(String name, Supplier<T> source) {
@@ -76,7 +78,7 @@ public final class Probe<T> {
       try {
         return result.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
       } catch (ExecutionException e) {
-        throw new AdminException(String.valueOf(e.getCause().getMessage()));
+        throw new AdminException(Failures.message(Failures.cause(e)));
       } catch (TimeoutException e) {
         throw new AdminException(
             "Timed out reading '"

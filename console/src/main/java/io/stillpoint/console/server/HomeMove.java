@@ -24,7 +24,7 @@ public final class HomeMove extends ShellCommand {
   @Reference volatile Optional<Servers> serverService;
 
   @Option(names = "--to", required = true, paramLabel = "INSTANCE", description = "The new home.")
-  String target;
+  String target = "";
 
   @Override
   protected String execute() {

@@ -19,6 +19,7 @@ import io.stillpoint.engine.admin.Tables;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -53,7 +54,7 @@ public final class SnapshotExport extends ShellCommand {
       arity = "0..1",
       paramLabel = "FILE",
       description = "The absolute path of a new file on the server.")
-  Path file;
+  @Nullable Path file;
 
   @Option(names = "--discard", description = "Read all items without writing a file.")
   boolean discard;
@@ -91,7 +92,7 @@ public final class SnapshotExport extends ShellCommand {
         reporter.run("stillpoint-export", () -> snapshots.export(request, progress));
     return TextTable.fields()
         .field(discard ? "Read" : "Exported", statistics(result))
-        .field("File", discard ? "" : file.toString())
+        .field("File", file == null ? "" : file.toString())
         .field("Order", result.keyOrdered() ? "by key" : "unordered")
         .field(logical ? "Started" : "Snapshot time", Formats.time(result.snapshotTime()))
         .field(logical ? "Consistency" : "Database marker", result.marker())

@@ -8,6 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.apache.felix.service.command.CommandProcessor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ final class Connection implements Runnable {
   private final CommandProcessor processor;
   private final Consumer<Connection> onClose;
 
-  private volatile Thread worker;
+  private volatile @Nullable Thread worker;
 
   /**
    * Creates a connection that owns the channel.

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the frames described in the package documentation. Supports one reader and
@@ -36,7 +37,7 @@ final class FrameChannel {
    * @return the line in UTF-8, or null if the client closed the connection
    * @throws IOException if reading fails or the frame is malformed
    */
-  byte[] readCommand() throws IOException {
+  byte @Nullable [] readCommand() throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     if (!readFully(header)) {
       return null;

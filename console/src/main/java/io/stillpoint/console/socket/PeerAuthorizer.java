@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restricts the shell to the server's user and root by checking the socket's peer credentials. File
@@ -16,9 +17,9 @@ import jdk.net.UnixDomainPrincipal;
  */
 final class PeerAuthorizer {
   private final UserPrincipal serverUser;
-  private final UserPrincipal root;
+  private final @Nullable UserPrincipal root;
 
-  private PeerAuthorizer(UserPrincipal serverUser, UserPrincipal root) {
+  private PeerAuthorizer(UserPrincipal serverUser, @Nullable UserPrincipal root) {
     this.serverUser = serverUser;
     this.root = root;
   }

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.felix.service.command.CommandProcessor;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -45,9 +46,8 @@ public final class ShellSocket {
   private final GogoCommands commands;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionIds = new AtomicInteger();
-  private SocketLocation location;
-  private ServerSocketChannel server;
-  private PeerAuthorizer authorizer;
+  private @Nullable SocketLocation location;
+  private @Nullable ServerSocketChannel server;
 
   /**
    * Binds the socket. A failure is only logged, because the server can serve tables without a
@@ -75,18 +75,19 @@ public final class ShellSocket {
 
   private void open(Path runDirectory) throws IOException {
     location = SocketLocation.prepare(runDirectory);
-    server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    server.bind(UnixDomainSocketAddress.of(location.socket()));
+    ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    server = listener;
+    listener.bind(UnixDomainSocketAddress.of(location.socket()));
     Files.setPosixFilePermissions(location.socket(), PosixFilePermissions.fromString("rw-------"));
-    authorizer = PeerAuthorizer.forOwnerOf(location.socket());
-    Threads.start("stillpoint-shell", this::accept);
+    PeerAuthorizer authorizer = PeerAuthorizer.forOwnerOf(location.socket());
+    Threads.start("stillpoint-shell", () -> accept(listener, authorizer));
   }
 
-  private void accept() {
+  private void accept(ServerSocketChannel listener, PeerAuthorizer authorizer) {
     commands.awaitCommands();
     while (true) {
       try {
-        serve(server.accept());
+        serve(listener.accept(), authorizer);
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
@@ -99,7 +100,7 @@ public final class ShellSocket {
     }
   }
 
-  private void serve(SocketChannel channel) throws IOException {
+  private void serve(SocketChannel channel, PeerAuthorizer authorizer) throws IOException {
     String rejection = null;
     if (!authorizer.allows(channel)) {
       rejection = "Permission denied: only the server's user and root can use the shell.";

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locates the shell socket, normally at {@code run/shell.sock}. If that path is too long for a Unix
@@ -14,7 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  * @param socket the path to bind
  * @param pointerFile the file that records the path, or null if the default location is used
  */
-record SocketLocation(Path socket, Path pointerFile) {
+record SocketLocation(Path socket, @Nullable Path pointerFile) {
   /**
    * {@code sockaddr_un.sun_path} holds 104 bytes on macOS and 108 on Linux, including the
    * terminator.
@@ -67,11 +68,13 @@ record SocketLocation(Path socket, Path pointerFile) {
   private static void deleteRelocatedSocket(Path pointerFile) throws IOException {
     Path socket = Path.of(Files.readString(pointerFile).strip());
     // Do not trust the pointer file: delete only paths that prepare() could have created.
+    Path folder = socket.getParent();
     if (socket.endsWith(SOCKET_NAME)
-        && socket.getParent().getFileName().toString().startsWith("stillpoint-")) {
+        && folder != null
+        && String.valueOf(folder.getFileName()).startsWith("stillpoint-")) {
       Files.deleteIfExists(socket);
       try {
-        Files.deleteIfExists(socket.getParent());
+        Files.deleteIfExists(folder);
       } catch (IOException e) {
         // Leave the directory if it contains other files.
       }

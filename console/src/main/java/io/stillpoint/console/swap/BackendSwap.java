@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -50,27 +51,27 @@ public final class BackendSwap extends ShellCommand {
   @Reference volatile Optional<Backends> backendService;
 
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "The table to move.")
-  String table;
+  @Nullable String table;
 
   @Option(
       names = "--to",
       required = true,
       paramLabel = "INSTANCE",
       description = "The target instance.")
-  String target;
+  String target = "";
 
   @Option(
       names = "--group",
       paramLabel = "GROUP",
       description = "Move the tables of group.GROUP in etc/stillpoint.cfg.")
-  String group;
+  @Nullable String group;
 
   @Option(
       names = "--all-from",
       paramLabel = "INSTANCE",
       description =
           "Move all tables of this instance, in one swap for each account. --account selects one.")
-  String source;
+  @Nullable String source;
 
   @Option(
       names = "--dry-run",

@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Reference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +30,7 @@ abstract class SwapControlCommand extends ShellCommand {
       names = "--group",
       paramLabel = "GROUP",
       description = "Act on the tables of group.GROUP in etc/stillpoint.cfg.")
-  String group;
+  @Nullable String group;
 
   @Mixin AccountOption account;
   @Mixin OutputFormat output;

@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.Swaps;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -39,7 +40,7 @@ public final class SwapStatus extends ReadOnlyCommand {
   @Reference volatile Optional<Swaps> swapService;
 
   @Parameters(arity = "0..1", paramLabel = "TABLE", description = "Show only this table's swap.")
-  String table;
+  @Nullable String table;
 
   @Option(names = "--wait", description = "Show the progress until the swap cuts over or ends.")
   boolean follow;

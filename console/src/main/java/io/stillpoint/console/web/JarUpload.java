@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives one jar into a file. It arrives in small parts, so that no request needs a long deadline
@@ -25,7 +26,7 @@ final class JarUpload {
   private final MessageDigest digest = Sessions.sha256();
   private final Path file;
   private long missingBytes;
-  private String sha256;
+  private @Nullable String sha256;
 
   /** Starts an upload in a folder, and deletes what earlier ones left there. */
   JarUpload(Path folder, String name, long size) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -36,7 +37,7 @@ public final class PluginApi {
   @Reference Shell shell;
   @Activate BundleContext context;
 
-  private JarUpload upload;
+  private @Nullable JarUpload upload;
 
   record Status(
       List<PluginSummary> installed,
@@ -124,8 +125,10 @@ public final class PluginApi {
   }
 
   private void endUpload() {
-    upload.delete();
-    upload = null;
+    if (upload != null) {
+      upload.delete();
+      upload = null;
+    }
   }
 
   private void requireUploads(AdminSettings settings) {

@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,7 +132,7 @@ public final class RecoveryApi {
                           id, new Verification(Verification.State.VERIFYING, progress, ""))));
       result = new Verification(Verification.State.INTACT, Progress.NONE, "");
     } catch (AdminException e) {
-      result = new Verification(Verification.State.FAILED, Progress.NONE, e.getMessage());
+      result = new Verification(Verification.State.FAILED, Progress.NONE, Failures.message(e));
     } catch (RuntimeException e) {
       LOG.error("Cannot verify backup {}", id, e);
     } finally {

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.Progress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the backups of all accounts. A backup is identified by its ID, its ARN or a unique name.
@@ -33,8 +34,8 @@ public interface Backups {
       String table,
       Path path,
       String definition,
-      Character csvDelimiter,
-      String instance) {}
+      @Nullable Character csvDelimiter,
+      @Nullable String instance) {}
 
   /**
    * Starts a backup, which has the ID of its job. {@code rate} is in items per second; 0 selects
@@ -56,7 +57,7 @@ public interface Backups {
    * Starts restoring a backup to a new table of the backup's account. A null instance selects the
    * configured placement.
    */
-  String restore(String backup, String table, String instance);
+  String restore(String backup, String table, @Nullable String instance);
 
   /** Deletes a backup. A job removes its files. */
   void delete(String backup);

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -135,7 +136,7 @@ public final class BackupAdmin implements Backups {
   }
 
   @Override
-  public String restore(String backup, String table, String instance) {
+  public String restore(String backup, String table, @Nullable String instance) {
     return run(() -> operations.restore(findAvailable(backup), target(table), instance).id());
   }
 

@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin;
 
 import java.nio.file.Path;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Specifies a table export.
@@ -15,7 +16,7 @@ import java.util.Objects;
 public record ExportRequest(
     String account,
     String table,
-    Path file,
+    @Nullable Path file,
     long itemsPerSecond,
     boolean anyOrder,
     boolean logical) {
