@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.command.CommandEnabler;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.Shell;
@@ -29,17 +30,19 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.ComponentServiceObjects;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /** Runs the real commands against stub services, without an OSGi framework. */
 public final class TestShell {
   /** The classes of all commands. */
   static final List<Class<? extends ShellCommand>> COMMANDS = findCommands();
 
-  private final Shell shell = new Shell();
+  private final Shell shell;
   private final List<Object> services;
 
   public TestShell(Object... services) {
     this.services = List.of(services);
+    shell = create(Shell.class);
     for (Class<? extends ShellCommand> type : COMMANDS) {
       shell.addCommand(new Prototype(type), Map.of(CommandName.PROPERTY, nameOf(type)));
     }
@@ -91,6 +94,11 @@ public final class TestShell {
       Class<?> service =
           (Class<?>) ((ParameterizedType) field.getGenericType()).getActualTypeArguments()[0];
       return services.stream().filter(service::isInstance).findFirst();
+    }
+    if (field.getType() == CommandEnabler.class) {
+      return new CommandEnabler(
+          stub(BundleContext.class, Map.of("getBundle", stub(Bundle.class, Map.of()))),
+          stub(ServiceComponentRuntime.class, Map.of("getComponentDescriptionDTOs", List.of())));
     }
     if (field.getType() == Instances.class) {
       return create(Instances.class);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists all instances, followed by the reason for each one that is not serving. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backend:list")
 @Command(header = "Lists the backend instances and their status.", footer = "  backend:list --json")
 public final class BackendList extends ReadOnlyCommand {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists contract violations and rejected deployments, or lifts an instance's quarantine. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backend:quarantine")
 @Command(
     header = "Lists misbehaving instances and rejected files in deploy/.",

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a backup. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backup:delete")
 @Command(header = "Deletes a backup and its files.", footer = "  backup:delete before-upgrade")
 public final class BackupDelete extends ShellCommand {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Cancels a job. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("job:cancel")
 @Command(
     header = "Cancels a job and removes its partial files or table.",

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Imports local files into a new table. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("table:import")
 @Command(
     header = "Creates a table from local DynamoDB JSON or CSV files.",

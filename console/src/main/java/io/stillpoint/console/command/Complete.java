@@ -37,7 +37,7 @@ import picocli.CommandLine.ParseResult;
  * <p>Uses picocli's parser directly because {@code AutoComplete} neither tracks which positional
  * argument comes next nor omits options already given.
  */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("server:complete")
 @Command(
     hidden = true,

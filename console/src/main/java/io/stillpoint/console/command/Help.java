@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Lists the commands or prints the usage of one. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("help")
 @Command(header = "Lists the commands, or explains one.", footer = "  help table:list")
 public final class Help extends ReadOnlyCommand {

@@ -37,6 +37,8 @@ public final class Shell {
   private final Map<String, ComponentServiceObjects<ShellCommand>> commands =
       new ConcurrentSkipListMap<>();
 
+  @Reference CommandEnabler enabler;
+
   /** Makes a command available. Called by Declarative Services. */
   @Reference(
       cardinality = ReferenceCardinality.MULTIPLE,
@@ -71,6 +73,7 @@ public final class Shell {
 
   /** Returns the names of all commands in alphabetical order. */
   public List<String> commandNames() {
+    enabler.enableAll();
     return List.copyOf(commands.keySet());
   }
 
@@ -127,7 +130,7 @@ public final class Shell {
 
   /** Returns the names of the commands that help and completion offer. */
   List<String> visibleCommandNames() {
-    return commands.keySet().stream().filter(name -> !withCommand(name, Shell::isHidden)).toList();
+    return commandNames().stream().filter(name -> !withCommand(name, Shell::isHidden)).toList();
   }
 
   private static boolean isHidden(ShellCommand command) {
@@ -141,6 +144,7 @@ public final class Shell {
 
   /** Applies an action to a new instance of a command, and then releases the instance. */
   private <T> T withCommand(String name, Function<ShellCommand, T> action) {
+    enabler.enableAll();
     ComponentServiceObjects<ShellCommand> instances = commands.get(name);
     ShellCommand command = instances == null ? null : instances.getService();
     if (instances == null || command == null) {

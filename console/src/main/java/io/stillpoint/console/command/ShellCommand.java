@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
  * Base class of shell commands. To add a command, write one subclass:
  *
  * <pre>
- * &#64;Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+ * &#64;Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
  * &#64;CommandName("table:count")
  * &#64;Command(header = "Counts the tables.", footer = "  table:count")
  * public final class TableCount extends ReadOnlyCommand {
@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
  *
  * <p>The prototype scope gives each invocation its own instance. Declarative Services sets the
  * instance's references (see {@link Services}), and picocli sets its options and parameters. Do not
- * extend another command: its name would be inherited.
+ * extend another command: its name would be inherited. {@link CommandEnabler} enables the
+ * component.
  *
  * <p>In a subclass's {@link Command} annotation, {@code header} is the one-line summary that {@code
  * help} lists and {@code footer} holds the examples. {@link Complete} completes an argument

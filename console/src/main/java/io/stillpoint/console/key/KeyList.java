@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Lists the access keys of all accounts. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("key:list")
 @Command(header = "Lists the access keys, without their secrets.", footer = "  key:list --json")
 public final class KeyList extends ReadOnlyCommand {

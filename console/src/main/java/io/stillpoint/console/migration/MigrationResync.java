@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Resumes migrations that have stopped at a gap. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("migration:resync")
 @Command(
     header = "Resumes a stopped migration by comparing it with its source.",

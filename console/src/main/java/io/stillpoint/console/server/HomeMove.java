@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Moves the metadata store. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("home:move")
 @Command(
     header = "Moves the metadata store to another instance.",

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Requests an immediate reconciliation pass. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("poller:wake")
 @Command(header = "Checks for pending background work now.", footer = "  poller:wake")
 public final class PollerWake extends ShellCommand {

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Starts a graceful shutdown by stopping the OSGi framework. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("server:stop")
 @Command(header = "Stops the server after finishing requests in flight.", footer = "  server:stop")
 public final class ServerStop extends ShellCommand {

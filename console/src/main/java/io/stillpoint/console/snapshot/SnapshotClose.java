@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Closes an open snapshot. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("snapshot:close")
 @Command(
     header = "Closes a snapshot, canceling the export that reads it.",

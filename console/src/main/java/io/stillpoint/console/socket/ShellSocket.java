@@ -1,6 +1,7 @@
 package io.stillpoint.console.socket;
 
 import io.stillpoint.console.GogoCommands;
+import io.stillpoint.console.command.CommandEnabler;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Threads;
@@ -33,7 +34,11 @@ import org.slf4j.LoggerFactory;
  * Accepts shell connections on a Unix domain socket. If the framework property {@value
  * #RUN_DIRECTORY_PROPERTY} is not set, the server runs without a shell.
  */
-@Component(service = ShellSocket.class, immediate = true)
+@Component(
+    service = ShellSocket.class,
+    immediate = true,
+    // Accept clients only while Gogo learns of the commands.
+    reference = @Reference(name = "functions", service = GogoCommands.class))
 public final class ShellSocket {
   /** The framework property that holds the absolute path of the data folder's run directory. */
   public static final String RUN_DIRECTORY_PROPERTY = "stillpoint.run";
@@ -43,7 +48,7 @@ public final class ShellSocket {
   private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final CommandProcessor processor;
-  private final GogoCommands commands;
+  private final CommandEnabler commands;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionIds = new AtomicInteger();
   private @Nullable SocketLocation location;
@@ -57,7 +62,7 @@ public final class ShellSocket {
   public ShellSocket(
       BundleContext context,
       @Reference CommandProcessor processor,
-      @Reference GogoCommands commands) {
+      @Reference CommandEnabler commands) {
     this.commands = commands;
     this.processor = processor;
     String runDirectory = context.getProperty(RUN_DIRECTORY_PROPERTY);
@@ -84,7 +89,6 @@ public final class ShellSocket {
   }
 
   private void accept(ServerSocketChannel listener, PeerAuthorizer authorizer) {
-    commands.awaitCommands();
     while (true) {
       try {
         serve(listener.accept(), authorizer);
@@ -119,6 +123,7 @@ public final class ShellSocket {
       return;
     }
 
+    commands.enableAll();
     Connection connection = new Connection(channel, processor, connections::remove);
     connections.add(connection);
     Threads.start("stillpoint-shell-" + connectionIds.incrementAndGet(), connection);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Deletes orphans and fails if any of them had to be skipped (DROP-11). */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("table:reclaim")
 @Command(
     header = "Permanently deletes orphans listed by table:orphans.",

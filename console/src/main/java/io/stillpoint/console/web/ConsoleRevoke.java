@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 
 /** Ends the web console's sessions and invalidates unused tokens. */
-@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE)
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("console:revoke")
 @Command(header = "Signs everyone out of this server's web console.", footer = "  console:revoke")
 public final class ConsoleRevoke extends ShellCommand {
