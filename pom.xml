@@ -27,6 +27,7 @@
     <module>cassandra-bundle</module>
     <module>runtime/plugins</module>
     <module>runtime/engine</module>
+    <module>runtime/listener</module>
     <module>runtime/http</module>
     <module>runtime/aws</module>
     <module>console</module>
@@ -176,6 +177,11 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-aws</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-listener</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,17 +21,9 @@
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-engine</artifactId>
     </dependency>
-    <!-- Embedded in the bundle; see docs/decisions/http-netty.md. -->
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-      <exclusions>
-        <!-- The endpoint does not use compression. -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-codec-compression</artifactId>
-        </exclusion>
-      </exclusions>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-listener</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -66,20 +58,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Bundle-ClassPath>.,OSGI-INF/lib/backend-support.jar,OSGI-INF/lib/netty-common.jar,OSGI-INF/lib/netty-buffer.jar,OSGI-INF/lib/netty-transport.jar,OSGI-INF/lib/netty-resolver.jar,OSGI-INF/lib/netty-codec-base.jar,OSGI-INF/lib/netty-codec-http.jar,OSGI-INF/lib/netty-handler.jar,OSGI-INF/lib/netty-unix-common.jar</Bundle-ClassPath>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -187,6 +187,17 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-listener</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-http</artifactId>
       <scope>test</scope>
       <exclusions>
@@ -402,6 +413,11 @@
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-engine</artifactId>
                   <outputDirectory>${distribution}/bundles/3-engine</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-listener</artifactId>
+                  <outputDirectory>${distribution}/bundles/1-framework</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>

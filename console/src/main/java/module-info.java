@@ -8,6 +8,7 @@ module io.stillpoint.console {
   requires io.prometheus.metrics.model;
   requires io.prometheus.writer.text;
   requires io.stillpoint.engine;
+  requires io.stillpoint.listener;
   requires io.stillpoint.plugins;
   requires io.stillpoint.support;
   requires java.management;
@@ -20,4 +21,5 @@ module io.stillpoint.console {
   requires static org.jspecify;
   requires static org.osgi.service.component;
   requires static org.osgi.service.component.annotations;
+  requires static org.osgi.util.promise;
 }

@@ -1,13 +1,8 @@
 /** The HTTP endpoint. */
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.http {
-  requires io.netty.buffer;
-  requires io.netty.codec;
-  requires io.netty.codec.http;
-  requires io.netty.common;
-  requires io.netty.handler;
-  requires io.netty.transport;
   requires io.stillpoint.engine;
+  requires io.stillpoint.listener;
   requires io.stillpoint.support;
   requires org.slf4j;
   requires static org.apache.felix.framework;

@@ -1,50 +1,58 @@
 package io.stillpoint.console.web;
 
-import io.stillpoint.api.storage.Deadline;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.ssl.SslHandler;
+import io.stillpoint.listener.Admission;
+import io.stillpoint.listener.ConnectionLimiter;
+import io.stillpoint.listener.EventLoops;
+import io.stillpoint.listener.RequestDecoder;
 import io.stillpoint.support.concurrent.Threads;
-import io.stillpoint.support.concurrent.Wait;
-import io.stillpoint.support.net.Client;
-import io.stillpoint.support.net.ConnectionLimiter;
-import io.stillpoint.support.net.ConnectionLimiter.Decision;
 import io.stillpoint.support.net.Evictions;
 import io.stillpoint.support.net.ListenerStatus;
 import io.stillpoint.support.net.OpenFiles;
-import java.io.BufferedInputStream;
-import java.io.Closeable;
+import io.stillpoint.support.tls.ReloadingTls;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.time.Duration;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import javax.net.ssl.SSLEngine;
 
 /**
- * Listens on one address, and serves one request per connection, each on its own thread. It shares
- * no threads or limits with the DynamoDB endpoint.
+ * Listens on one address, and serves one request per connection. One event loop does all I/O, and
+ * worker threads run the {@link Handler}. It shares no threads or limits with the DynamoDB
+ * endpoint.
  */
+// Netty reports a failed close or registration by closing the channel, and the loop ends the timer.
+@SuppressWarnings("FutureReturnValueIgnored")
 final class AdminServer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+  private static final String THREAD_NAME = "stillpoint-admin";
   private static final int MAX_CONNECTIONS = 512;
   private static final int MAX_CONCURRENT_REQUESTS = 64;
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_HEADER_BYTES = 32 * 1024;
+
+  /** Unpooled heap buffers, because a saturated endpoint may have used up the direct memory. */
+  private static final ByteBufAllocator BUFFERS = new UnpooledByteBufAllocator(false);
 
   /** Serves requests. Thread-safe. */
   interface Handler {
+    /** Sets the response. Runs on a worker thread, and may block. */
     void handle(WebExchange exchange) throws IOException;
 
-    /** Returns whether the headers prove who sent the request. */
+    /** Returns whether the headers prove who sent the request. Must not block. */
     default boolean isAuthenticated(WebExchange exchange) {
       return false;
     }
@@ -52,16 +60,15 @@ final class AdminServer implements AutoCloseable {
 
   private final AdminSettings settings;
   private final Handler handler;
-  private final ServerSocket listener;
-  private final Thread acceptor;
+  private final EventLoops loops = new EventLoops(THREAD_NAME + "-io", 1);
+  private final int port;
   private final int limit = Math.min(MAX_CONNECTIONS, OpenFiles.connectionLimit() / 4);
   private final ConnectionLimiter limiter = new ConnectionLimiter();
-  private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final Semaphore handling = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
   private final Evictions evictions = new Evictions("admin listener");
   private final AtomicLong rejected = new AtomicLong();
   private final ExecutorService workers =
-      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-admin"));
+      Executors.newCachedThreadPool(Threads.numberedFactory(THREAD_NAME));
 
   /**
    * Starts listening.
@@ -76,141 +83,96 @@ final class AdminServer implements AutoCloseable {
     if (ports.contains(previousPort) || ports.contains(0)) {
       ports.add(0, previousPort);
     }
-    listener = bind(ports);
-    listener.setSoTimeout((int) SWEEP_INTERVAL.toMillis());
-    acceptor = Threads.start("stillpoint-admin-accept", this::acceptAll);
+    port = bind(ports);
+    eventLoop().scheduleWithFixedDelay(evictions::logSummary, 1, 1, TimeUnit.SECONDS);
   }
 
-  private ServerSocket bind(List<Integer> ports) throws IOException {
+  /** Listens on the first free one of the ports, and returns it. */
+  private int bind(List<Integer> ports) throws IOException {
     String reason = "";
-    for (int port : ports) {
+    for (int candidate : ports) {
       try {
-        return new ServerSocket(port, ConnectionLimiter.BACKLOG, settings.host());
+        InetSocketAddress address = new InetSocketAddress(settings.host(), candidate);
+        Channel listener = loops.listen(address, limiter, new ConnectionAdmission());
+        return ((InetSocketAddress) listener.localAddress()).getPort();
       } catch (IOException e) {
         reason = e.getMessage();
       }
     }
+    close();
     throw new IOException(
         "Cannot bind %s port %d: %s. Choose another with --admin-host or --admin-port."
             .formatted(settings.host().getHostAddress(), ports.get(0), reason));
   }
 
-  private void acceptAll() {
-    while (!listener.isClosed()) {
-      try {
-        admit(listener.accept());
-      } catch (SocketTimeoutException e) {
-        // Time to check the deadlines.
-      } catch (IOException | OutOfMemoryError e) {
-        // Usually a lack of file descriptors or threads.
-        if (!listener.isClosed()) {
-          LOG.error("The admin listener cannot accept a connection: {}", e.toString());
-          Wait.pause(SWEEP_INTERVAL);
-        }
-      }
-      connections.stream().filter(each -> each.deadline.hasPassed()).forEach(Connection::close);
-      evictions.logSummary();
-    }
-    connections.forEach(Connection::close);
-    workers.shutdownNow();
-  }
-
-  private void admit(Socket socket) throws IOException {
-    Decision decision = limiter.makeRoom(limit);
-    while (decision == Decision.WAIT && Wait.pause(ConnectionLimiter.RETRY_DELAY)) {
-      decision = limiter.makeRoom(limit);
-    }
-    if (decision == Decision.ADMIT) {
-      workers.execute(new Connection(socket));
-    } else {
-      rejected.incrementAndGet();
-      socket.close();
-    }
-  }
-
-  /** Serves one request. Closing the socket ends any wait for the client. */
-  private final class Connection implements Runnable {
-    private final Socket socket;
-    private final Client client = new Client(this::evict);
-    private volatile Deadline deadline = Deadline.after(REQUEST_TIMEOUT);
-
-    Connection(Socket socket) {
-      this.socket = socket;
-      limiter.add(client);
-      connections.add(this);
+  private final class ConnectionAdmission implements Admission {
+    @Override
+    public int limit() {
+      return limit;
     }
 
     @Override
-    public void run() {
-      client.renewGrace();
-      try (Socket stream =
-          settings.tls().isEmpty()
-              ? socket
-              : settings
-                  .tls()
-                  .get()
-                  .context()
-                  .getSocketFactory()
-                  .createSocket(socket, null, true)) {
-        socket.setTcpNoDelay(true);
-        WebExchange exchange = new WebExchange(socket);
-        try {
-          serve(exchange, stream);
-        } catch (HttpException e) {
-          exchange.sendError(e.status(), e.getMessage());
-        }
-        exchange.writeResponse(stream.getOutputStream());
-      } catch (IOException | InterruptedException e) {
-        LOG.debug("Lost an admin connection: {}", e.toString());
-      } finally {
-        close();
-      }
+    public void admit(SocketChannel channel) {
+      channel.config().setAllocator(BUFFERS);
+      settings.tls().ifPresent(tls -> channel.pipeline().addLast(newTlsHandler(tls)));
+      AdminConnection connection = new AdminConnection(AdminServer.this, channel);
+      channel
+          .pipeline()
+          .addLast(new RequestDecoder(MAX_HEADER_BYTES), new HttpResponseEncoder(), connection);
+      eventLoop().register(channel);
+      channel.closeFuture().addListener(closed -> connection.onClosed());
     }
 
-    private void serve(WebExchange exchange, Socket stream)
-        throws IOException, InterruptedException {
-      InputStream in = new BufferedInputStream(stream.getInputStream());
-      exchange.readHead(in);
-      boolean authenticated = handler.isAuthenticated(exchange);
-      client.setBusy(authenticated);
-      if (authenticated) {
-        // An operator may upload a plugin over a slow link.
-        deadline = Deadline.after(RESPONSE_TIMEOUT);
-      }
-      exchange.readBody(in, stream.getOutputStream(), authenticated);
-      client.setBusy(true);
-      deadline = Deadline.after(RESPONSE_TIMEOUT);
-      handling.acquire();
-      try {
-        handler.handle(exchange);
-      } finally {
-        handling.release();
-      }
-      // Every response gets a grace period, or a slow health check's could be evicted unsent.
-      client.renewGrace();
-      client.setBusy(authenticated);
-    }
-
-    private void evict() {
-      if (client.confirmEviction()) {
-        evictions.record(Evictions.CONNECTIONS, socket.getInetAddress().getHostAddress());
-        close();
-      }
-    }
-
-    private void close() {
-      closeQuietly(socket);
-      connections.remove(this);
-      limiter.remove(client);
+    @Override
+    public void reject(SocketChannel channel) {
+      rejected.incrementAndGet();
+      eventLoop().register(channel).addListener(ChannelFutureListener.CLOSE);
     }
   }
 
-  private static void closeQuietly(Closeable socket) {
+  private SslHandler newTlsHandler(ReloadingTls tls) {
+    SSLEngine engine = tls.context().createSSLEngine();
+    engine.setUseClientMode(false);
+    // The workers compute the handshakes, or a flood of them would delay every response.
+    return new SslHandler(engine, workers);
+  }
+
+  boolean isAuthenticated(WebExchange exchange) {
+    return handler.isAuthenticated(exchange);
+  }
+
+  /** Has a worker set the response. The result fails if there is none to send. */
+  CompletableFuture<Void> handle(WebExchange exchange) {
+    return CompletableFuture.runAsync(() -> handleInTurn(exchange), workers);
+  }
+
+  private void handleInTurn(WebExchange exchange) {
     try {
-      socket.close();
-    } catch (IOException e) {
-      LOG.debug("Cannot close a socket: {}", e.toString());
+      handling.acquire();
+    } catch (InterruptedException e) {
+      throw new CancellationException("The listener is closing");
     }
+    try {
+      handler.handle(exchange);
+    } catch (HttpException e) {
+      exchange.sendError(e.status(), e.getMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      handling.release();
+    }
+  }
+
+  EventLoop eventLoop() {
+    return loops.all().get(0);
+  }
+
+  ConnectionLimiter limiter() {
+    return limiter;
+  }
+
+  Evictions evictions() {
+    return evictions;
   }
 
   AdminSettings settings() {
@@ -218,7 +180,7 @@ final class AdminServer implements AutoCloseable {
   }
 
   int port() {
-    return listener.getLocalPort();
+    return port;
   }
 
   /** Returns the load and the certificates. Reads the TLS files. */
@@ -237,15 +199,10 @@ final class AdminServer implements AutoCloseable {
         + port();
   }
 
+  /** Closes the port and all connections, and interrupts the workers. */
   @Override
   public void close() {
-    closeQuietly(listener);
-    acceptor.interrupt();
-    try {
-      // The port stays bound until the thread has left accept().
-      acceptor.join(REQUEST_TIMEOUT.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loops.stop();
+    workers.shutdownNow();
   }
 }

@@ -15,6 +15,10 @@ final class HttpException extends RuntimeException {
     return new HttpException(404, "Not found.");
   }
 
+  static HttpException malformed() {
+    return new HttpException(400, "The request is not valid HTTP/1.1.");
+  }
+
   int status() {
     return status;
   }

@@ -1,20 +1,33 @@
 package io.stillpoint.console.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.support.audit.Actor;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.IOException;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Reads one request and writes its response with the security headers. Not thread-safe. */
+/**
+ * Holds one request and its response, to which it adds the security headers. Not thread-safe: the
+ * event loop hands it to a worker, which hands it back.
+ */
 final class WebExchange {
   private static final String JSON = "application/json";
   private static final String BEARER = "Bearer ";
@@ -31,48 +44,73 @@ final class WebExchange {
           "Referrer-Policy", "same-origin",
           "X-Content-Type-Options", "nosniff");
 
-  private final Socket socket;
-  private RequestReader.Head head;
+  private final InetSocketAddress peer;
+  private final InetSocketAddress local;
+  private final ByteArrayOutputStream requestBody = new ByteArrayOutputStream();
+  private int maxBodyBytes = MAX_ANONYMOUS_BODY_BYTES;
+  private long contentLength;
 
-  /** Null if the body was too large. */
-  private byte[] requestBody;
+  /** Null until the head has arrived. */
+  private HttpRequest head;
+
+  private String path = "";
 
   private int status = 204;
   private String responseType = JSON;
   private byte[] responseBody = {};
 
-  WebExchange(Socket socket) {
-    this.socket = socket;
+  WebExchange(InetSocketAddress peer, InetSocketAddress local) {
+    this.peer = peer;
+    this.local = local;
   }
 
-  void readHead(InputStream in) throws IOException {
-    head = new RequestReader(in).read();
+  /**
+   * Takes the request's line and headers.
+   *
+   * @throws HttpException if the listener does not serve such a request
+   */
+  void setHead(HttpRequest request) {
+    head = request;
+    if (request.protocolVersion().majorVersion() != 1
+        || request.headers().getAll(HttpHeaderNames.HOST).size() > 1
+        // URI would take the first segment of such a path for a host.
+        || request.uri().startsWith("//")) {
+      throw HttpException.malformed();
+    }
+    if (request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)) {
+      throw new HttpException(411, "A body needs a valid Content-Length.");
+    }
+    contentLength = HttpUtil.getContentLength(request, 0L);
+    try {
+      path = Objects.requireNonNullElse(new URI(request.uri()).getRawPath(), "");
+    } catch (URISyntaxException e) {
+      throw new HttpException(400, "The request's target is not a valid URI.");
+    }
+  }
+
+  /** Raises the limit for the body to that of a signed-in operator. */
+  void allowLargeBody() {
+    maxBodyBytes = MAX_BODY_BYTES;
   }
 
   /** Skips a body that is too large, so that the handler can still report an expired session. */
-  void readBody(InputStream in, OutputStream out, boolean authenticated) throws IOException {
-    if (header("Expect").equalsIgnoreCase("100-continue")) {
-      out.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
-    }
-    if (head.contentLength() > (authenticated ? MAX_BODY_BYTES : MAX_ANONYMOUS_BODY_BYTES)) {
-      in.skipNBytes(head.contentLength());
-    } else {
-      requestBody = new byte[head.contentLength()];
-      new DataInputStream(in).readFully(requestBody);
+  void addToBody(byte[] part) {
+    if (contentLength <= maxBodyBytes) {
+      requestBody.writeBytes(part);
     }
   }
 
   String method() {
-    return head.method();
+    return head.method().name();
   }
 
   String path() {
-    return Objects.requireNonNullElse(head.uri().getRawPath(), "");
+    return path;
   }
 
-  /** Returns a request header, or an empty string. */
+  /** Returns a request header, or an empty string. Repeated headers are joined by commas. */
   String header(String name) {
-    return head.headers().getOrDefault(name, "");
+    return String.join(",", head.headers().getAll(name));
   }
 
   /** Returns the bearer token (RFC 6750), or an empty string. */
@@ -87,12 +125,17 @@ final class WebExchange {
         .anyMatch(name -> !header(name).isEmpty());
   }
 
+  /** Returns the address at the other end of the connection, which may be a proxy's. */
+  String peerAddress() {
+    return peer.getAddress().getHostAddress();
+  }
+
   String clientAddress() {
-    return Actor.address(socket.getInetAddress().getHostAddress(), header("X-Forwarded-For"));
+    return Actor.address(peerAddress(), header("X-Forwarded-For"));
   }
 
   String localAddress() {
-    return socket.getLocalAddress().getHostAddress();
+    return local.getAddress().getHostAddress();
   }
 
   /** Requiring a media type rules out HTML forms. */
@@ -100,17 +143,17 @@ final class WebExchange {
     if (!header("Content-Type").startsWith(type)) {
       throw new HttpException(415, "The Content-Type must be " + type + ".");
     }
-    if (requestBody == null) {
+    if (contentLength > maxBodyBytes) {
       throw new HttpException(413, "The request is too large.");
     }
-    return requestBody;
+    return requestBody.toByteArray();
   }
 
   InputStream binaryBody() {
     return new ByteArrayInputStream(body("application/octet-stream"));
   }
 
-  JsonNode readJson() throws IOException {
+  JsonNode readJson() {
     byte[] body = body(JSON);
     try {
       return Json.read(new String(body, StandardCharsets.UTF_8));
@@ -120,36 +163,40 @@ final class WebExchange {
     }
   }
 
-  void sendJson(int status, Object value) throws IOException {
+  void sendJson(int status, Object value) {
     sendJsonText(status, Json.write(value));
   }
 
-  void sendJsonText(int status, String json) throws IOException {
+  void sendJsonText(int status, String json) {
     send(status, JSON, json.getBytes(StandardCharsets.UTF_8));
   }
 
-  void sendError(int status, String message) throws IOException {
+  void sendError(int status, String message) {
     sendJson(status, Map.of("message", message));
   }
 
   /** Sets the response, which is written after the handler returns. */
-  void send(int status, String contentType, byte[] body) throws IOException {
+  void send(int status, String contentType, byte[] body) {
     this.status = status;
     responseType = contentType;
     responseBody = body;
   }
 
-  void writeResponse(OutputStream out) throws IOException {
-    // Some load balancers' health checks look for "200 OK".
-    StringBuilder text =
-        new StringBuilder("HTTP/1.1 " + status + (status < 400 ? " OK" : " Error"));
-    text.append("\r\nConnection: close\r\nContent-Type: ").append(responseType);
-    text.append("\r\nContent-Length: ").append(responseBody.length);
-    text.append(status == 401 ? "\r\nWWW-Authenticate: Bearer" : "");
-    SECURITY_HEADERS.forEach((name, value) -> text.append("\r\n" + name + ": " + value));
-    out.write((text + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
-    if (head == null || !method().equals("HEAD")) {
-      out.write(responseBody);
+  FullHttpResponse response() {
+    boolean withoutBody = head != null && head.method().equals(HttpMethod.HEAD);
+    FullHttpResponse response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(status),
+            withoutBody ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(responseBody));
+    HttpHeaders headers = response.headers();
+    headers.set("Connection", "close");
+    headers.set("Content-Type", responseType);
+    headers.setInt("Content-Length", responseBody.length);
+    if (status == 401) {
+      headers.set("WWW-Authenticate", "Bearer");
     }
+    SECURITY_HEADERS.forEach(headers::set);
+    return response;
   }
 }

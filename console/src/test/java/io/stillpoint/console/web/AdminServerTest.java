@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the admin listener's settings and its choice of a port. */
+/** Tests the admin listener's settings, its choice of a port, and its limits. */
 @Tag("OPS-7")
 class AdminServerTest {
   private static final String POST = "POST / HTTP/1.1\r\nContent-Type: application/json\r\n";
@@ -80,12 +82,48 @@ class AdminServerTest {
       assertStatus(400, server, POST + "colon\r\n\r\n");
       assertStatus(400, server, "GET //host/metrics HTTP/1.1\r\n\r\n");
       assertStatus(100, server, POST + "Content-Length: 2\r\nExpect: 100-continue\r\n\r\n");
-      assertStatus(411, server, POST + "Content-Length: 9\r\nContent-Length: 2\r\n\r\n{}");
-      assertStatus(411, server, POST + "Content-Length: -1\r\n\r\n");
+      assertStatus(400, server, POST + "Content-Length: 9\r\nContent-Length: 2\r\n\r\n{}");
+      assertStatus(400, server, POST + "Content-Length: -1\r\n\r\n");
       assertStatus(411, server, POST + "Transfer-Encoding: chunked\r\n\r\n");
       assertStatus(413, server, POST + "Content-Length: 5000\r\n\r\n" + " ".repeat(5000));
       assertStatus(431, server, POST + "X: " + "x".repeat(32_800));
     }
+  }
+
+  @ParameterizedTest(name = "[{index}]")
+  @ValueSource(
+      strings = {
+        "A: b\0c\r\n",
+        "A: b\rC: d\r\n",
+        "A: b\n",
+        "A: b\r\n c: d\r\n",
+        "A : b\r\n",
+        "Host: a\r\nHost: b\r\n",
+        "Content-Length: 3\r\n",
+        "Transfer-Encoding: chunked\r\n"
+      })
+  void rejectsAmbiguousHeadersAndCloses(String headers) throws IOException {
+    String valid = POST + "Content-Length: 2\r\n\r\n{}";
+    String request = POST + headers + "Content-Length: 2\r\n\r\n{}";
+    try (AdminServer server = start(Map.of("port", 0));
+        Socket socket = send(server, request + valid)) {
+      String response = readAll(socket);
+      assertTrue(response.startsWith("HTTP/1.1 400"), response);
+      assertFalse(response.contains("HTTP/1.1 200"), response);
+    }
+  }
+
+  @Test
+  void answersAClientThatHasClosedItsSide() throws IOException {
+    try (AdminServer server = start(Map.of("port", 0));
+        Socket socket = send(server, POST + "Content-Length: 2\r\n\r\n{}")) {
+      socket.shutdownOutput();
+      assertTrue(readAll(socket).startsWith("HTTP/1.1 200 OK\r\n"));
+    }
+  }
+
+  private static String readAll(Socket socket) throws IOException {
+    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test

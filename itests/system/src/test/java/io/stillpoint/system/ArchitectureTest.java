@@ -143,8 +143,9 @@ class ArchitectureTest {
     "migration, api support format protocol engine backup",
     "assembly, engine.feature backup migration",
     "plugins, api support engine.admin",
-    "http, api support engine.request",
-    "console, api support engine.admin backup.admin migration.admin plugins",
+    "listener, listener",
+    "http, api support listener engine.request",
+    "console, api support listener engine.admin backup.admin migration.admin plugins",
     "aws, api support backup.store migration.client",
     "junit, junit",
     "launcher, support plugins"

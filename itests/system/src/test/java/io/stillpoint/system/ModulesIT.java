@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,8 +84,13 @@ class ModulesIT {
       String symbolicName = manifest.getValue("Bundle-SymbolicName");
       if (symbolicName != null) {
         assertEquals(symbolicName, module.name());
+        Set<String> exported = new HashSet<>(packages(manifest, "Export-Package"));
+        if (symbolicName.equals("io.stillpoint.listener")) {
+          // On the module path, Netty's own modules export the packages that this bundle embeds.
+          exported.removeIf(name -> name.startsWith("io.netty."));
+        }
         assertEquals(
-            packages(manifest, "Export-Package"),
+            exported,
             module.exports().stream().map(Exports::source).collect(Collectors.toSet()),
             () -> "the exports of " + module.name());
       }

@@ -100,11 +100,6 @@ public final class RequestHead {
     if (request.protocolVersion().majorVersion() != 1) {
       return DirectResponse.badHttp(505, "Only HTTP/1.1 and HTTP/1.0 are supported.");
     }
-    String coding = headers.get(HttpHeaderNames.TRANSFER_ENCODING);
-    if (coding != null && !coding.trim().equalsIgnoreCase("chunked")) {
-      return DirectResponse.badHttp(
-          501, "The only Transfer-Encoding that is supported is chunked.");
-    }
     String expect = headers.get(HttpHeaderNames.EXPECT);
     if (expect != null && !expect.equalsIgnoreCase("100-continue")) {
       return DirectResponse.badHttp(417, "The only Expect that is supported is 100-continue.");

@@ -2,7 +2,7 @@ package io.stillpoint.http.server;
 
 import io.netty.buffer.ByteBuf;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.support.net.Client;
+import io.stillpoint.listener.Client;
 import java.util.Arrays;
 
 /**

@@ -11,7 +11,7 @@ import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.config.Limits;
 import io.stillpoint.http.protocol.DirectResponse;
-import io.stillpoint.support.net.Client;
+import io.stillpoint.listener.Client;
 import io.stillpoint.support.net.Evictions;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,18 +1,15 @@
 package io.stillpoint.http.server;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.FastThreadLocal;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.config.TlsFiles;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
+import io.stillpoint.listener.Client;
+import io.stillpoint.listener.ConnectionLimiter;
+import io.stillpoint.listener.EventLoops;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.net.Client;
-import io.stillpoint.support.net.ConnectionLimiter;
 import io.stillpoint.support.net.Evictions;
 import io.stillpoint.support.net.HostNames;
 import io.stillpoint.support.net.ListenerStatus;
@@ -57,6 +54,7 @@ public final class HttpServer implements AutoCloseable {
   private final AtomicLong rejected = new AtomicLong();
   private final CountDownLatch allClosed = new CountDownLatch(1);
   private final EventLoops loops;
+  private final List<EventLoopContext> contexts;
   private final Channel listener;
   private volatile Settings settings;
   private volatile HostNames hostNames;
@@ -76,27 +74,16 @@ public final class HttpServer implements AutoCloseable {
     this.handler = handler;
     this.hostNames = new HostNames(settings.host(), settings.hosts());
     tls = loadTls(settings.tls());
-    loops = new EventLoops(this, settings.threads());
-    EventLoopContext first = loops.all().get(0);
-    listener = new NioServerSocketChannel();
-    listener.config().setOption(ChannelOption.SO_REUSEADDR, true);
-    listener.config().setOption(ChannelOption.SO_BACKLOG, ConnectionLimiter.BACKLOG);
-    listener.pipeline().addLast(new Acceptor(this, loops.all()));
-    ChannelFuture bound = first.eventLoop().register(listener).awaitUninterruptibly();
-    if (bound.isSuccess()) {
-      InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
-      bound = listener.bind(address).awaitUninterruptibly();
-    }
-    if (!bound.isSuccess()) {
-      listener.close().awaitUninterruptibly(FORCED_STOP_MILLIS);
+    loops = new EventLoops(THREAD_NAME, settings.threads());
+    contexts = loops.all().stream().map(loop -> new EventLoopContext(this, loop)).toList();
+    InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
+    try {
+      listener = loops.listen(address, limiter, new ConnectionAdmission(this, contexts));
+    } catch (IOException e) {
       loops.stop();
-      FastThreadLocal.removeAll();
-      throw new BindException(describeBindFailure(settings, bound.cause()), bound.cause());
+      throw new BindException(describeBindFailure(settings, e), e);
     }
-    loops.all().forEach(EventLoopContext::scheduleSweep);
-    // Creating channels leaves Netty thread-locals on the calling thread. They would retain this
-    // bundle's class loader after the bundle stops.
-    FastThreadLocal.removeAll();
+    contexts.forEach(EventLoopContext::scheduleSweep);
   }
 
   private static @Nullable ReloadingTls loadTls(@Nullable TlsFiles files) throws BindException {
@@ -158,7 +145,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private void drainConnections() {
-    for (EventLoopContext loop : loops.all()) {
+    for (EventLoopContext loop : contexts) {
       loop.eventLoop().execute(() -> loop.connections().forEach(Connection::drain));
     }
   }
@@ -189,7 +176,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   List<EventLoopContext> loops() {
-    return loops.all();
+    return contexts;
   }
 
   /** Checks a Host header. Off loopback any name will do, because every request is signed. */
@@ -275,7 +262,5 @@ public final class HttpServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     loops.stop();
-    // Release the calling thread's Netty thread-locals, as in the constructor.
-    FastThreadLocal.removeAll();
   }
 }

@@ -15,9 +15,9 @@ import io.stillpoint.http.protocol.Cors;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.http.protocol.RequestHead;
+import io.stillpoint.listener.Client;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
-import io.stillpoint.support.net.Client;
 import org.jspecify.annotations.Nullable;
 
 /**

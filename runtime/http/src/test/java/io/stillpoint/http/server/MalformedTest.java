@@ -45,6 +45,9 @@ class MalformedTest extends ServerTest {
     assertRejected(400, post("Wait", "{}", "no colon"));
     assertRejected(400, post("Wait", "{}", "na me: x"));
     assertRejected(400, post("Wait", "{}", "a: b\0c"));
+    assertRejected(400, post("Wait", "{}", "a: b\r"));
+    assertRejected(400, post("Wait", "{}", "a: b\r\n folded"));
+    assertRejected(400, "\0" + post("Wait", "{}"));
   }
 
   @ParameterizedTest
@@ -66,8 +69,7 @@ class MalformedTest extends ServerTest {
   void rejectsUnsupportedTransferEncoding() throws Exception {
     start();
     String request = post("Wait", "{}").replace("Content-Length: 2", "Transfer-Encoding: gzip");
-    assertTrue(connect().call(request).status() >= 400);
-    assertEquals(0, engine.waiting());
+    assertRejected(400, request);
   }
 
   @Test

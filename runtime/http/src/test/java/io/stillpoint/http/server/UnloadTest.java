@@ -6,14 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.support.net.HostNames;
-import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -35,9 +31,10 @@ class UnloadTest {
     protected Class<?> findClass(String name) throws ClassNotFoundException {
       if (name.startsWith("io.stillpoint.engine.")
           || name.startsWith("io.stillpoint.api.")
+          || name.startsWith("io.stillpoint.listener.")
+          || name.startsWith("io.netty.")
           || name.startsWith("org.slf4j.")
-          || name.startsWith("javax.net.ssl.")
-          || name.startsWith("javax.security.cert.")) {
+          || name.startsWith("javax.net.ssl.")) {
         return UnloadTest.class.getClassLoader().loadClass(name);
       }
       throw new ClassNotFoundException(name);
@@ -49,18 +46,11 @@ class UnloadTest {
     }
   }
 
-  private static URL[] bundleClassPath() throws Exception {
-    List<URL> urls = new ArrayList<>();
-    urls.add(HttpServer.class.getProtectionDomain().getCodeSource().getLocation());
-    urls.add(HostNames.class.getProtectionDomain().getCodeSource().getLocation());
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-      Path path = Path.of(entry);
-      if (path.getFileName().toString().startsWith("netty-")) {
-        urls.add(path.toUri().toURL());
-      }
-    }
-    assertEquals(10, urls.size(), urls.toString());
-    return urls.toArray(URL[]::new);
+  private static URL[] bundleClassPath() {
+    return new URL[] {
+      HttpServer.class.getProtectionDomain().getCodeSource().getLocation(),
+      HostNames.class.getProtectionDomain().getCodeSource().getLocation()
+    };
   }
 
   @Test

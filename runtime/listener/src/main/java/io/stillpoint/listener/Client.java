@@ -1,4 +1,4 @@
-package io.stillpoint.support.net;
+package io.stillpoint.listener;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,12 +1,12 @@
-package io.stillpoint.support.net;
+package io.stillpoint.listener;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.listener.ConnectionLimiter.Decision;
 import io.stillpoint.support.concurrent.Wait;
-import io.stillpoint.support.net.ConnectionLimiter.Decision;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
