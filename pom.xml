@@ -27,6 +27,9 @@
     <module>cassandra-bundle</module>
     <module>runtime/plugins</module>
     <module>runtime/engine</module>
+    <module>runtime/backup</module>
+    <module>runtime/migration</module>
+    <module>runtime/engine-bundle</module>
     <module>runtime/listener</module>
     <module>runtime/http</module>
     <module>runtime/aws</module>
@@ -156,6 +159,27 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-engine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-engine-bundle</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -623,6 +647,8 @@
           <configuration>
             <bnd><![CDATA[
 Bundle-SymbolicName: ${project.groupId}.${replace;${project.artifactId};stillpoint-;}
+# For imports from the engine's bundle, because its modules have no manifests from which bnd could take versions.
+engine.range: [0.1,1)
 -noimportjava: true
 -noextraheaders: true
 -snapshot: SNAPSHOT

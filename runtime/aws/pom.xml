@@ -19,7 +19,11 @@
   <dependencies>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-engine</artifactId>
+      <artifactId>stillpoint-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-migration</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>

@@ -176,7 +176,7 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-engine</artifactId>
+      <artifactId>stillpoint-engine-bundle</artifactId>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -411,8 +411,9 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
-                  <artifactId>stillpoint-engine</artifactId>
+                  <artifactId>stillpoint-engine-bundle</artifactId>
                   <outputDirectory>${distribution}/bundles/3-engine</outputDirectory>
+                  <destFileName>stillpoint-engine.jar</destFileName>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>

@@ -7,7 +7,9 @@ module io.stillpoint.console {
   requires io.prometheus.metrics.instrumentation.jvm;
   requires io.prometheus.metrics.model;
   requires io.prometheus.writer.text;
+  requires io.stillpoint.backup;
   requires io.stillpoint.engine;
+  requires io.stillpoint.migration;
   requires io.stillpoint.listener;
   requires io.stillpoint.plugins;
   requires io.stillpoint.support;

@@ -1,7 +1,8 @@
 /** The S3 backup store and the DynamoDB client of migrations. */
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.aws {
-  requires io.stillpoint.engine;
+  requires io.stillpoint.backup;
+  requires io.stillpoint.migration;
   requires io.stillpoint.support;
   requires software.amazon.awssdk.auth;
   requires software.amazon.awssdk.awscore;

@@ -1,17 +1,13 @@
 /** DynamoDB's semantics and the background work on tables. */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // The targets of qualified exports are compiled later.
 module io.stillpoint.engine {
   requires transitive io.stillpoint.api;
-  requires aircompressor;
   requires com.github.benmanes.caffeine;
-  requires com.google.crypto.tink;
-  requires de.siegmar.fastcsv;
   requires io.github.bucket4j.core;
   requires io.stillpoint.format;
   requires io.stillpoint.protocol;
   requires io.stillpoint.support;
-  // Aircompressor uses sun.misc.Unsafe, but has no descriptor that says so.
-  requires jdk.unsupported;
   requires org.apache.felix.healthcheck.api;
   requires org.slf4j;
   requires static org.apache.felix.framework;
@@ -20,10 +16,47 @@ module io.stillpoint.engine {
   requires static org.osgi.annotation.versioning;
   requires static org.osgi.service.component.annotations;
 
-  exports io.stillpoint.backup.admin;
-  exports io.stillpoint.backup.store;
   exports io.stillpoint.engine.admin;
   exports io.stillpoint.engine.request;
-  exports io.stillpoint.migration.admin;
-  exports io.stillpoint.migration.client;
+
+  // ArchitectureTest lists the types of these packages that the features may use.
+  exports io.stillpoint.engine.backend to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.backend.settings to
+      io.stillpoint.backup;
+  exports io.stillpoint.engine.catalog to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.catalog.index to
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.changelog to
+      io.stillpoint.backup;
+  exports io.stillpoint.engine.codec to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.dynamodb to
+      io.stillpoint.backup;
+  exports io.stillpoint.engine.dynamodb.auth to
+      io.stillpoint.backup;
+  exports io.stillpoint.engine.dynamodb.table to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.feature to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.item.write to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.job to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.job.transfer to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
+  exports io.stillpoint.engine.snapshot to
+      io.stillpoint.backup;
+  exports io.stillpoint.engine.time to
+      io.stillpoint.backup,
+      io.stillpoint.migration;
 }

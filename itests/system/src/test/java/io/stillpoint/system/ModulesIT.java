@@ -32,6 +32,17 @@ import org.junit.jupiter.api.Test;
 class ModulesIT {
   private static final Path DISTRIBUTION = Path.of(System.getProperty("stillpoint.distribution"));
 
+  private static final Path ENGINE_BUNDLE =
+      DISTRIBUTION.resolve("bundles/3-engine/stillpoint-engine.jar");
+
+  /** The modules that the engine's bundle joins. The bundle itself has no descriptor. */
+  private static final List<Path> ENGINE_MODULES =
+      Stream.of("engine", "backup", "migration")
+          .map(
+              name ->
+                  Path.of(System.getProperty("stillpoint.root"), "runtime", name, "target/classes"))
+          .toList();
+
   /** Returns the shipped bundles and libraries, the TCK and the example backend. */
   private static List<Path> jars() throws Exception {
     List<Path> jars = new ArrayList<>();
@@ -46,6 +57,12 @@ class ModulesIT {
       jars.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));
     }
     return jars;
+  }
+
+  /** Returns the descriptors of the modules in a jar. */
+  private static List<ModuleDescriptor> modules(Path jar) {
+    List<Path> parts = jar.equals(ENGINE_BUNDLE) ? ENGINE_MODULES : List.of(jar);
+    return parts.stream().map(ModulesIT::descriptor).toList();
   }
 
   /** Returns the version range with which a bundle imports a package. */
@@ -78,7 +95,8 @@ class ModulesIT {
   @Tag("RT-9")
   void descriptorsAgreeWithManifests() throws Exception {
     for (Path jar : jars()) {
-      ModuleDescriptor module = descriptor(jar);
+      List<ModuleDescriptor> modules = modules(jar);
+      ModuleDescriptor module = modules.get(0);
       assertFalse(module.isAutomatic(), () -> jar + " has no module descriptor");
       Attributes manifest = manifest(jar);
       String symbolicName = manifest.getValue("Bundle-SymbolicName");
@@ -91,7 +109,11 @@ class ModulesIT {
         }
         assertEquals(
             exported,
-            module.exports().stream().map(Exports::source).collect(Collectors.toSet()),
+            modules.stream()
+                .flatMap(each -> each.exports().stream())
+                .filter(export -> !export.isQualified())
+                .map(Exports::source)
+                .collect(Collectors.toSet()),
             () -> "the exports of " + module.name());
       }
     }
@@ -103,9 +125,10 @@ class ModulesIT {
   void modulesShareNoPackage() throws Exception {
     Map<String, String> owners = new HashMap<>();
     for (Path jar : jars()) {
-      ModuleDescriptor module = descriptor(jar);
-      for (String name : module.packages()) {
-        assertEquals(module.name(), owners.computeIfAbsent(name, unused -> module.name()), name);
+      for (ModuleDescriptor module : modules(jar)) {
+        for (String name : module.packages()) {
+          assertEquals(module.name(), owners.computeIfAbsent(name, unused -> module.name()), name);
+        }
       }
     }
   }

@@ -26,7 +26,9 @@ public final class MutantCheck {
           "sqlite-bundle/src/test",
           "postgres-bundle/src/test",
           "mongodb-bundle/src/test",
-          "runtime/engine/src/test");
+          "runtime/engine/src/test",
+          "runtime/backup/src/test",
+          "runtime/migration/src/test");
 
   private MutantCheck() {}
 

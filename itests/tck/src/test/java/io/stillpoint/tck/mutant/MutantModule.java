@@ -56,7 +56,7 @@ public enum MutantModule {
         switch (parts[0]) {
           case "api" -> "api-bundle" + MAIN + file;
           case "support" -> "runtime/backend-support" + MAIN + file;
-          case "backup", "migration" -> "runtime/engine" + MAIN + file;
+          case "backup", "migration" -> "runtime/" + parts[0] + MAIN + file;
           case "hooks" -> "itests/tck/src/test/java/io/stillpoint/tck/" + name + "/" + parts[1];
           default -> folder + MAIN + name + "/" + file;
         });
