@@ -36,10 +36,10 @@
     <module>console</module>
     <!-- Assembles the distribution, so it follows all bundles. -->
     <module>runtime/launcher</module>
-    <module>runtime/junit</module>
+    <module>sdk/junit</module>
     <module>examples/cities</module>
-    <module>itests/tck</module>
-    <module>itests/vendor</module>
+    <module>sdk/tck</module>
+    <module>sdk/template</module>
     <module>itests/module-path</module>
     <module>itests/bench</module>
     <!-- Depends on all modules with main code, because ArchitectureTest inspects their classes. -->
@@ -893,9 +893,9 @@ engine.range: [0.1,1)
     <profile>
       <id>release</id>
       <modules>
-        <module>release/bom</module>
-        <module>release/archetype</module>
-        <module>release/distribution</module>
+        <module>sdk/bom</module>
+        <module>sdk/archetype</module>
+        <module>runtime/distribution</module>
       </modules>
       <properties>
         <release.repository>file://${maven.multiModuleProjectDirectory}/target/repository</release.repository>

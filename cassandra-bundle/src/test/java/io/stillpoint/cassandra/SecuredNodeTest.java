@@ -25,7 +25,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.cassandra.cql.Interceptor;
-import io.stillpoint.cassandra.testing.CassandraCluster;
+import io.stillpoint.fixtures.cassandra.CassandraCluster;
 import io.stillpoint.support.concurrent.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,7 +19,7 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.mongodb.testing.MongoProcess;
+import io.stillpoint.fixtures.mongodb.MongoProcess;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

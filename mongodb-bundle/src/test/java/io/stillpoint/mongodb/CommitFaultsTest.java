@@ -21,7 +21,7 @@ import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.mongodb.testing.ReplicaSet;
+import io.stillpoint.fixtures.mongodb.ReplicaSet;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.stillpoint.mongodb;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.mongodb.database.StepListener;
-import io.stillpoint.mongodb.testing.MongoTestServer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

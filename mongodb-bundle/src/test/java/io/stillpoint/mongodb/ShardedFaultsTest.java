@@ -1,6 +1,6 @@
 package io.stillpoint.mongodb;
 
-import io.stillpoint.mongodb.testing.ClusterClient;
+import io.stillpoint.fixtures.mongodb.ClusterClient;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 

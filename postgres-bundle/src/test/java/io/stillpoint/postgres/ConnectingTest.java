@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.Ports;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
@@ -28,7 +30,7 @@ class ConnectingTest {
   @Test
   void servesOnceDatabaseIsCreated() {
     String name = "comes_later";
-    try (RunningInstance running = RunningInstance.start(TestServer.address(name))) {
+    try (RunningInstance running = RunningInstance.start(TestAddresses.of(name))) {
       String reason = running.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("There is no database 'comes_later'"), reason);
       TransientException failure =
@@ -47,7 +49,7 @@ class ConnectingTest {
   @Test
   void reportsConnectingWhileServerIsUnreachable() throws IOException {
     int port = Ports.free();
-    Address base = TestServer.address("postgres");
+    Address base = TestAddresses.of("postgres");
     Address unreachable =
         new Address(
             base.host(),
@@ -68,7 +70,7 @@ class ConnectingTest {
   @Test
   void recoversAfterAllSessionsAreTerminated() {
     String name = TestServer.createDatabase();
-    try (RunningInstance running = RunningInstance.serving(TestServer.address(name))) {
+    try (RunningInstance running = RunningInstance.serving(TestAddresses.of(name))) {
       assertEquals(List.of(), running.instance.storage().tables(defaultDeadline()));
       TestServer.execute(
           "postgres",
@@ -80,7 +82,7 @@ class ConnectingTest {
   }
 
   private static Address address(String database, String role, String password) {
-    Address base = TestServer.address(database);
+    Address base = TestAddresses.of(database);
     return new Address(
         base.host(),
         base.port(),

@@ -1,5 +1,6 @@
 package io.stillpoint.postgres;
 
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

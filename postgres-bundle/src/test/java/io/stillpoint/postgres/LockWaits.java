@@ -1,6 +1,7 @@
 package io.stillpoint.postgres;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -25,6 +25,8 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.fixtures.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.concurrent.Stages;
@@ -54,7 +56,8 @@ class OutageTest {
   @Test
   void reportsOutageAndRecovers() throws Exception {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
-        RunningInstance running = RunningInstance.serving(server.address("postgres"))) {
+        RunningInstance running =
+            RunningInstance.serving(TestAddresses.of(server.port(), "postgres"))) {
       for (int i = 0; i < 2; i++) {
         server.stop();
         String reason = running.await(InstanceStatus.CONNECTING);
@@ -77,7 +80,8 @@ class OutageTest {
       primary.stop();
       try (RestartableServer standby = primary.standby(TestServer.folder())) {
         primary.start();
-        try (RunningInstance running = RunningInstance.serving(primary.address("postgres"))) {
+        try (RunningInstance running =
+            RunningInstance.serving(TestAddresses.of(primary.port(), "postgres"))) {
           StorageEngine storage = running.instance.storage();
           StoredTable table =
               storage.create(
@@ -128,7 +132,8 @@ class OutageTest {
   @Test
   void doesNotAcknowledgeVisibleButUnreplicatedWrite() throws Exception {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
-        RunningInstance running = RunningInstance.serving(server.address("postgres"));
+        RunningInstance running =
+            RunningInstance.serving(TestAddresses.of(server.port(), "postgres"));
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
       StorageEngine storage = running.instance.storage();
@@ -211,7 +216,7 @@ class OutageTest {
   @Test
   void staysAvailableWhenOnlyNewConnectionsFail() throws Exception {
     String name = TestServer.createDatabase();
-    try (Database database = Database.open("test", TestServer.address(name), 2, null)) {
+    try (Database database = Database.open("test", TestAddresses.of(name), 2, null)) {
       assertEquals(1, database.read(OutageTest::selectOne, defaultDeadline()));
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS false");
       TestServer.execute(
@@ -238,7 +243,7 @@ class OutageTest {
   @Test
   void reportsReadOnlyDatabase() {
     String name = TestServer.createDatabase();
-    try (RunningInstance running = RunningInstance.serving(TestServer.address(name))) {
+    try (RunningInstance running = RunningInstance.serving(TestAddresses.of(name))) {
       TestServer.execute(
           name, "ALTER DATABASE " + name + " SET default_transaction_read_only = on");
       TestServer.endSessions(name);

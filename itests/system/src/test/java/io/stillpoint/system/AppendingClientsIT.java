@@ -6,7 +6,7 @@ import static io.stillpoint.system.TestTable.n;
 import static io.stillpoint.system.TestTable.s;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

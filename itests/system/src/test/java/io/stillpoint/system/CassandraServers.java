@@ -1,6 +1,6 @@
 package io.stillpoint.system;
 
-import io.stillpoint.cassandra.testing.CassandraTestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

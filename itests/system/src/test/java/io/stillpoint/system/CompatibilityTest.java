@@ -21,7 +21,7 @@ class CompatibilityTest {
   @Test
   void documentedTableMatchesTckResults() throws IOException {
     List<ContractResult> observed = new ArrayList<>();
-    for (String module : List.of("itests/tck", "itests/vendor")) {
+    for (String module : List.of("sdk/tck", "sdk/template")) {
       Path results = ROOT.resolve(module).resolve("target/contracts");
       Assumptions.assumeTrue(Files.exists(results), "not run: no results of " + module);
       observed.addAll(ContractResult.readAll(results));

@@ -3,8 +3,8 @@ package io.stillpoint.system;
 import static io.stillpoint.system.TestTable.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.cassandra.testing.CassandraTestServer;
-import io.stillpoint.mongodb.testing.MongoTestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

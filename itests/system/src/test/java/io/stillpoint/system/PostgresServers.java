@@ -1,6 +1,6 @@
 package io.stillpoint.system;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.stillpoint.system;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.load.SdkClient;
 import java.nio.file.Path;

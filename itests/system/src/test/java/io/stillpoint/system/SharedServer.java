@@ -1,9 +1,9 @@
 package io.stillpoint.system;
 
-import io.stillpoint.cassandra.testing.CassandraTestServer;
-import io.stillpoint.mongodb.testing.ClusterClient;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.ClusterClient;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.annotation.Annotation;

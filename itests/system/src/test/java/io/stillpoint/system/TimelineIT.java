@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.mongodb.client.MongoDatabase;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -21,10 +21,11 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.TestTimeouts;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.support.drop.WakeReason;
@@ -69,7 +70,7 @@ class SeparateLayoutTest {
   }
 
   private static Settings settings(String catalog, String data) {
-    return Settings.of("test", TestServer.address(data)).withCatalog(TestServer.address(catalog));
+    return Settings.of("test", TestAddresses.of(data)).withCatalog(TestAddresses.of(catalog));
   }
 
   private static Deadline defaultDeadline() {
@@ -601,9 +602,9 @@ class SeparateLayoutTest {
       assertRejected(settings(other, data), "of another catalog");
       assertRejected(settings(data, catalog), "but not as the catalog half");
       assertRejected(
-          Settings.of("test", TestServer.address(data)), "is the data half of an instance");
+          Settings.of("test", TestAddresses.of(data)), "is the data half of an instance");
       assertRejected(
-          Settings.of("test", TestServer.address(catalog)), "is the catalog half of an instance");
+          Settings.of("test", TestAddresses.of(catalog)), "is the catalog half of an instance");
     } finally {
       TestServer.dropDatabase(other);
     }

@@ -14,9 +14,10 @@ import io.stillpoint.api.coordination.PinnedRevision;
 import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.RunningInstance;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -42,7 +43,7 @@ class RowLockingTest {
 
   @BeforeEach
   void start() {
-    running = RunningInstance.serving(TestServer.address(database));
+    running = RunningInstance.serving(TestAddresses.of(database));
     store = running.instance.coordination();
   }
 

@@ -3,9 +3,10 @@ package io.stillpoint.postgres.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.FaultProxy;
-import io.stillpoint.postgres.RestartableServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.TestTimeouts;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -58,7 +59,7 @@ class ConnectionFactoryTest {
       String setting, String configured, String expected, String message) throws SQLException {
     TestServer.execute(
         database, "ALTER DATABASE " + database + " SET " + setting + " = '" + configured + "'");
-    try (Connection session = new ConnectionFactory("test", TestServer.address(database)).open();
+    try (Connection session = new ConnectionFactory("test", TestAddresses.of(database)).open();
         Statement statement = session.createStatement()) {
       assertEquals(expected, show(statement, setting), message);
       try (ResultSet row =
@@ -74,7 +75,8 @@ class ConnectionFactoryTest {
   @Tag("DDB-4")
   void keepsIsolationAfterConfigurationReload() throws Exception {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
-        Connection session = new ConnectionFactory("test", server.address("postgres")).open();
+        Connection session =
+            new ConnectionFactory("test", TestAddresses.of(server.port(), "postgres")).open();
         Connection operator = server.connect("postgres");
         Statement change = operator.createStatement();
         Statement statement = session.createStatement()) {
@@ -101,7 +103,7 @@ class ConnectionFactoryTest {
   @Test
   void connectsWhenClientCheckIsUnsupported() throws SQLException {
     String setting = "client_connection_check_interval";
-    Address address = TestServer.address(database);
+    Address address = TestAddresses.of(database);
     try (Connection session = new ConnectionFactory("test", address).open();
         Statement statement = session.createStatement()) {
       assertEquals("500ms", show(statement, setting), "the check is enabled where supported");
@@ -109,7 +111,7 @@ class ConnectionFactoryTest {
     try (FaultProxy proxy = new FaultProxy()) {
       proxy.replace("500", "-50");
       try (Connection session =
-              new ConnectionFactory("test", TestServer.address(proxy.port(), database)).open();
+              new ConnectionFactory("test", TestAddresses.of(proxy.port(), database)).open();
           Statement statement = session.createStatement()) {
         assertEquals("0", show(statement, setting), "the login succeeds without the setting");
       }
@@ -140,7 +142,7 @@ class ConnectionFactoryTest {
             + " LOOP EXECUTE format('ALTER DATABASE "
             + database
             + " SET %I = 2000', bound); END LOOP; END $$");
-    try (Connection session = new ConnectionFactory("test", TestServer.address(database)).open();
+    try (Connection session = new ConnectionFactory("test", TestAddresses.of(database)).open();
         Statement statement = session.createStatement();
         ResultSet row =
             statement.executeQuery("SELECT string_agg(DISTINCT setting, ' ')" + timeouts)) {

@@ -12,9 +12,10 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.FaultProxy;
-import io.stillpoint.postgres.RestartableServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -39,7 +40,7 @@ class DatabaseTest {
   @BeforeEach
   void open() throws DatabaseException {
     name = TestServer.createDatabase();
-    database = Database.open("test", TestServer.address(name), 2, null);
+    database = Database.open("test", TestAddresses.of(name), 2, null);
     database.write(
         session -> {
           session.execute("CREATE TABLE numbers (n integer PRIMARY KEY)");
@@ -239,7 +240,8 @@ class DatabaseTest {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
-      try (Database replicated = Database.open("test", server.address("postgres"), 2, null)) {
+      try (Database replicated =
+          Database.open("test", TestAddresses.of(server.port(), "postgres"), 2, null)) {
         statement.execute("CREATE TABLE stillpoint.numbers (n integer PRIMARY KEY)");
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
@@ -274,7 +276,7 @@ class DatabaseTest {
   @Tag("RT-4")
   void releasesConnectionWhenRollbackHangs() throws Exception {
     try (FaultProxy proxy = new FaultProxy();
-        Database proxied = Database.open("test", TestServer.address(proxy.port(), name), 1, null)) {
+        Database proxied = Database.open("test", TestAddresses.of(proxy.port(), name), 1, null)) {
       PinnedConnection held = proxied.pin(defaultDeadline());
       held.session().begin();
       assertEquals(1, queryInt(held.session(), "SELECT 1"));

@@ -13,9 +13,10 @@ import io.stillpoint.api.coordination.Ownership.AcquireResult;
 import io.stillpoint.api.coordination.Ownership.RecordResult;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.RunningInstance;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -45,7 +46,7 @@ class EpochTest {
   }
 
   private RunningInstance serving(String mark) {
-    return RunningInstance.serving(TestServer.address(database), folder.resolve(mark));
+    return RunningInstance.serving(TestAddresses.of(database), folder.resolve(mark));
   }
 
   private static Epoch epoch(RunningInstance running) {
@@ -199,7 +200,7 @@ class EpochTest {
   void failsOnCorruptEpochMark() throws Exception {
     Files.writeString(folder.resolve("mark"), "epoch ?\n");
     try (RunningInstance running =
-        RunningInstance.start(TestServer.address(database), folder.resolve("mark"))) {
+        RunningInstance.start(TestAddresses.of(database), folder.resolve("mark"))) {
       String reason = running.await(InstanceStatus.FAILED);
       assertTrue(reason.contains("is damaged: write 'epoch N'"), reason);
     }
@@ -210,7 +211,7 @@ class EpochTest {
     String role = "plain_" + database;
     TestServer.execute("postgres", "CREATE ROLE " + role + " LOGIN");
     TestServer.execute("postgres", "ALTER DATABASE " + database + " OWNER TO " + role);
-    Address address = TestServer.address(database);
+    Address address = TestAddresses.of(database);
     Address plain =
         new Address(
             address.host(),

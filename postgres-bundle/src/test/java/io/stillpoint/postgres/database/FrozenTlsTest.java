@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -38,7 +39,7 @@ class FrozenTlsTest {
   @Test
   void endsCallThatIsSendingToFrozenHost(@TempDir Path folder) throws Exception {
     SSLContext tls = selfSigned(folder.resolve("keys.p12"));
-    Address base = TestServer.address("postgres");
+    Address base = TestAddresses.of("postgres");
     try (ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       threads.submit(() -> accept(listener, tls));
       Address address =

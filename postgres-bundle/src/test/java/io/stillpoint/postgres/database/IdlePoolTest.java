@@ -3,7 +3,8 @@ package io.stillpoint.postgres.database;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -26,7 +27,7 @@ class IdlePoolTest {
   void closesUnusedConnections() throws Exception {
     String name = TestServer.createDatabase();
     Deadline deadline = Deadline.after(Duration.ofSeconds(90));
-    try (Database database = Database.open("test", TestServer.address(name), POOL_SIZE, null);
+    try (Database database = Database.open("test", TestAddresses.of(name), POOL_SIZE, null);
         Connection observer = TestServer.connect("postgres")) {
       List<PinnedConnection> borrowed =
           Stream.generate(() -> database.pin(deadline)).limit(POOL_SIZE).toList();

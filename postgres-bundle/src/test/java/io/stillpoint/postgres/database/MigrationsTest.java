@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -71,7 +72,7 @@ class MigrationsTest {
         opened.add(
             pool.submit(
                 () -> {
-                  Database.open("test", TestServer.address(name), 2, null).close();
+                  Database.open("test", TestAddresses.of(name), 2, null).close();
                   return null;
                 }));
       }
@@ -86,7 +87,7 @@ class MigrationsTest {
 
   @Test
   void supportsSeveralInstancesInSeparateSchemas() throws Exception {
-    Address address = TestServer.address(name);
+    Address address = TestAddresses.of(name);
     Database.open("one", address, 2, null).close();
     Database.open("two", with(address, name, "postgres", "other"), 2, null).close();
     assertEquals(Migrations.latestVersion(), versions("other"));
@@ -94,13 +95,13 @@ class MigrationsTest {
 
   @Test
   void rejectsNewerSchemaVersion() throws Exception {
-    Database.open("test", TestServer.address(name), 2, null).close();
+    Database.open("test", TestAddresses.of(name), 2, null).close();
     TestServer.execute(
         name,
         "INSERT INTO stillpoint.migrations VALUES ("
             + (Migrations.latestVersion() + 1)
             + ", now())");
-    DatabaseException failure = openFailure(TestServer.address(name));
+    DatabaseException failure = openFailure(TestAddresses.of(name));
     assertFalse(failure.isUnavailable());
     assertTrue(
         failure.getMessage().contains("has format " + (Migrations.latestVersion() + 1)),
@@ -110,14 +111,14 @@ class MigrationsTest {
   @Test
   void rejectsSchemaOfAnotherApplication() {
     TestServer.execute(name, "CREATE SCHEMA stillpoint CREATE TABLE theirs (n integer)");
-    DatabaseException failure = openFailure(TestServer.address(name));
+    DatabaseException failure = openFailure(TestAddresses.of(name));
     assertFalse(failure.isUnavailable());
     assertTrue(failure.getMessage().contains("configure another schema"), failure.getMessage());
   }
 
   @Test
   void reportsMissingDatabaseAndUnknownRole() {
-    Address address = TestServer.address(name);
+    Address address = TestAddresses.of(name);
     DatabaseException missing = openFailure(with(address, "nowhere", "postgres", "stillpoint"));
     assertFalse(missing.isUnavailable());
     assertTrue(missing.getMessage().contains("no database 'nowhere'"), missing.getMessage());
@@ -133,7 +134,7 @@ class MigrationsTest {
         "postgres",
         "CREATE DATABASE " + latin + " ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
     try {
-      DatabaseException failure = openFailure(TestServer.address(latin));
+      DatabaseException failure = openFailure(TestAddresses.of(latin));
       assertTrue(failure.getMessage().contains("encoded in LATIN1"), failure.getMessage());
     } finally {
       TestServer.dropDatabase(latin);

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.database.Address;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -118,7 +119,7 @@ class AutovacuumTest {
   @Test
   @Tag("DROP-7")
   void dropsTableDuringAutovacuum() throws Exception {
-    start(TestServer::unprivilegedAddress);
+    start(TestAddresses::unprivileged);
     StoredTable table = createTableUnderVacuum();
     if (drops.delete(table).isPresent()) {
       drops.awaitDeleted(
@@ -131,7 +132,7 @@ class AutovacuumTest {
   @Test
   @Tag("DROP-7")
   void dropsTableDuringToastAutovacuum() throws Exception {
-    start(TestServer::unprivilegedAddress);
+    start(TestAddresses::unprivileged);
     StoredTable table = fixture.create("Cities");
     fixture.execute(
         "ALTER TABLE " + TableFixture.relation(table, 0) + " SET (autovacuum_enabled = false)");
@@ -146,7 +147,7 @@ class AutovacuumTest {
   @Test
   @Tag("DDB-5")
   void altersTableDuringAutovacuumWithoutBlockingWriters() throws Exception {
-    start(TestServer::address);
+    start(TestAddresses::of);
     StoredTable table = createTableUnderVacuum();
     CompletableFuture<StoredTable> change =
         CompletableFuture.supplyAsync(

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
-import io.stillpoint.postgres.TestServer;
 import io.stillpoint.postgres.TestTimeouts;
 import java.sql.Connection;
 import java.sql.Statement;

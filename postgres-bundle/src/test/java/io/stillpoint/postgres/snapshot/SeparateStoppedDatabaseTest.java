@@ -11,10 +11,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.database.Address;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +37,7 @@ class SeparateStoppedDatabaseTest extends StoppedDatabaseTest {
 
   @Override
   Settings settings(Address items) {
-    return Settings.of("test", items).withCatalog(TestServer.address(other));
+    return Settings.of("test", items).withCatalog(TestAddresses.of(other));
   }
 
   @Test
@@ -46,8 +47,8 @@ class SeparateStoppedDatabaseTest extends StoppedDatabaseTest {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
         RunningInstance running =
             RunningInstance.serving(
-                Settings.of("test", TestServer.address(other))
-                    .withCatalog(server.address("postgres")),
+                Settings.of("test", TestAddresses.of(other))
+                    .withCatalog(TestAddresses.of(server.port(), "postgres")),
                 SMALL_PAGES)) {
       StorageEngine storage = running.instance.storage();
       SnapshotEngine snapshots = running.instance.snapshots();

@@ -12,10 +12,11 @@ import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.database.Address;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +51,8 @@ class StoppedDatabaseTest {
   void expiresSnapshotAndRecoversAfterRestart() throws Exception {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
         RunningInstance running =
-            RunningInstance.serving(settings(server.address("postgres")), SMALL_PAGES)) {
+            RunningInstance.serving(
+                settings(TestAddresses.of(server.port(), "postgres")), SMALL_PAGES)) {
       StorageEngine storage = running.instance.storage();
       SnapshotEngine snapshots = running.instance.snapshots();
       StoredTable unused = createTableWith100Items(storage);

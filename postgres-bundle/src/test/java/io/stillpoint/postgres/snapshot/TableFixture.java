@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
@@ -27,7 +28,7 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.TestTimeouts;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.drop.PollerState;
@@ -59,7 +60,7 @@ final class TableFixture implements AutoCloseable {
 
   /** Connects through the given port, such as a proxy's. */
   TableFixture(StepListener steps, TestLayout layout, int port) {
-    this(steps, layout, name -> TestServer.address(port, name));
+    this(steps, layout, name -> TestAddresses.of(port, name));
   }
 
   /** Connects with a function from database name to address. */

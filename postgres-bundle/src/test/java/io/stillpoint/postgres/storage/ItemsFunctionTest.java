@@ -13,10 +13,11 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.postgres.RunningInstance;
 import io.stillpoint.postgres.Settings;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.snapshot.StepListener;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -68,7 +69,7 @@ class ItemsFunctionTest {
   @Test
   void returnsItemsAsJsonByTableName() throws Exception {
     String database = TestServer.createDatabase();
-    try (RunningInstance running = RunningInstance.serving(TestServer.address(database))) {
+    try (RunningInstance running = RunningInstance.serving(TestAddresses.of(database))) {
       StoredTable table = table(running.instance.storage());
       assertEquals(List.of(WITH_NUL, OTHER), items(database, "'Music'"));
       assertEquals(List.of(WITH_NUL), items(database, "'Music', 1"));
@@ -88,7 +89,7 @@ class ItemsFunctionTest {
     String catalog = TestServer.createDatabase();
     String data = TestServer.createDatabase();
     Settings settings =
-        Settings.of("test", TestServer.address(data)).withCatalog(TestServer.address(catalog));
+        Settings.of("test", TestAddresses.of(data)).withCatalog(TestAddresses.of(catalog));
     try (RunningInstance running = RunningInstance.serving(settings, StepListener.NONE)) {
       StoredTable table = table(running.instance.storage());
       assertEquals(List.of(WITH_NUL, OTHER), items(data, "'" + table.id() + "'"));

@@ -15,9 +15,10 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.LockWaits;
 import io.stillpoint.postgres.RunningInstance;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.catalog.Relation;
 import io.stillpoint.postgres.catalog.StoredKey;
 import io.stillpoint.support.concurrent.Stages;
@@ -34,7 +35,7 @@ import java.util.concurrent.Future;
 /** Provides one table on a new instance, and external sessions that compete for its locks. */
 final class TestTable implements AutoCloseable {
   private final String database = TestServer.createDatabase();
-  private final RunningInstance running = RunningInstance.serving(TestServer.address(database));
+  private final RunningInstance running = RunningInstance.serving(TestAddresses.of(database));
   final StoredTable table;
 
   TestTable() {

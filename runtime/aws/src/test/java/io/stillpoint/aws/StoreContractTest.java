@@ -11,6 +11,7 @@ import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.backup.store.S3Connector.Address;
+import io.stillpoint.fixtures.s3.S3TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -5,10 +5,10 @@ import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.fixtures.mongodb.ReplicaSet;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.database.StepListener;
-import io.stillpoint.mongodb.testing.ReplicaSet;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

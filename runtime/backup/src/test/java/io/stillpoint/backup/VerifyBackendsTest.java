@@ -4,13 +4,14 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.CassandraInstances;
 import io.stillpoint.cassandra.cql.Interceptor;
-import io.stillpoint.cassandra.testing.CassandraTestServer;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.database.StepListener;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,7 @@ class VerifyBackendsTest extends VerifyFixture {
   @ValueSource(booleans = {true, false})
   void onPostgres(boolean planted) {
     String database = TestServer.createDatabase();
-    try (TestBackend postgres = TestBackend.onPostgres(TestServer.address(database), null)) {
+    try (TestBackend postgres = TestBackend.onPostgres(TestAddresses.of(database), null)) {
       run(postgres.storage(), "KEY", planted);
     } finally {
       TestServer.dropDatabase(database);

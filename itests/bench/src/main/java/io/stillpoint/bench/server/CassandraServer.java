@@ -5,7 +5,7 @@ import io.stillpoint.cassandra.CassandraInstance;
 import io.stillpoint.cassandra.Settings;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.Interceptor;
-import io.stillpoint.cassandra.testing.CassandraCluster;
+import io.stillpoint.fixtures.cassandra.CassandraCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

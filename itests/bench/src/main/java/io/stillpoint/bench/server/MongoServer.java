@@ -2,10 +2,10 @@ package io.stillpoint.bench.server;
 
 import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoDatabase;
+import io.stillpoint.fixtures.mongodb.ReplicaSet;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.mongodb.MongoInstances;
 import io.stillpoint.mongodb.database.StepListener;
-import io.stillpoint.mongodb.testing.ReplicaSet;
 import java.io.IOException;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.stillpoint.system.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.aws.S3TestServer;
 import io.stillpoint.examples.cities.CitiesTable;
 import io.stillpoint.examples.cities.Places;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.fixtures.s3.S3TestServer;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.SharedServer;

@@ -2,7 +2,7 @@ package io.stillpoint.system.backup;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.cassandra.testing.CassandraTestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.FelixServer;

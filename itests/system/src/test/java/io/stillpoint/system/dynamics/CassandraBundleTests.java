@@ -2,7 +2,7 @@ package io.stillpoint.system.dynamics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.cassandra.testing.CassandraTestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;

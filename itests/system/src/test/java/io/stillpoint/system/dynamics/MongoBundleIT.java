@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.snapshot.SnapshotEngine;
+import io.stillpoint.fixtures.mongodb.ClusterClient;
+import io.stillpoint.fixtures.mongodb.MongoProcess;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.mongodb.MongoInstance;
-import io.stillpoint.mongodb.testing.ClusterClient;
-import io.stillpoint.mongodb.testing.MongoProcess;
-import io.stillpoint.mongodb.testing.MongoTestServer;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.ServiceHandle;

@@ -3,12 +3,12 @@ package io.stillpoint.system.dynamics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.cassandra.testing.CassandraTestServer;
 import io.stillpoint.examples.cities.CitiesTable;
 import io.stillpoint.examples.cities.Place;
 import io.stillpoint.examples.cities.Places;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.PostgresServers;

@@ -2,7 +2,7 @@ package io.stillpoint.system.interop;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.InstanceStatus;
-import io.stillpoint.postgres.Ports;
+import io.stillpoint.fixtures.postgres.Ports;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.RunningInstance;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.SharedServer;
@@ -94,7 +95,7 @@ class PgBouncerIT {
       })
   void rejectsSharedSessionsBeforeAnyWrite(String settings) throws Exception {
     int port = startPgBouncer(settings);
-    try (RunningInstance instance = RunningInstance.start(TestServer.address(port, database))) {
+    try (RunningInstance instance = RunningInstance.start(TestAddresses.of(port, database))) {
       String reason = instance.await(InstanceStatus.FAILED);
 
       assertTrue(reason.contains("pool_mode=session"), reason);

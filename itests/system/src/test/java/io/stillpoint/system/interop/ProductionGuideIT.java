@@ -2,7 +2,7 @@ package io.stillpoint.system.interop;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.postgres.Ports;
+import io.stillpoint.fixtures.postgres.Ports;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

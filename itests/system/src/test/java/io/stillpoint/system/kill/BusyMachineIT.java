@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.cassandra.testing.CassandraTestServer;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.PostgresServers;

@@ -8,9 +8,9 @@ import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.from
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import io.stillpoint.cassandra.testing.CassandraCluster;
-import io.stillpoint.cassandra.testing.CassandraNode;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.cassandra.CassandraCluster;
+import io.stillpoint.fixtures.cassandra.CassandraNode;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;

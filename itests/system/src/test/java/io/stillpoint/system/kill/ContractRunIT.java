@@ -3,7 +3,7 @@ package io.stillpoint.system.kill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

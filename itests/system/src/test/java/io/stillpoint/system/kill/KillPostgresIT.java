@@ -1,6 +1,6 @@
 package io.stillpoint.system.kill;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.Dump;

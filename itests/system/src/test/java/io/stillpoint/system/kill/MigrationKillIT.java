@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stillpoint.cassandra.testing.CassandraTestServer;
-import io.stillpoint.mongodb.testing.MongoTestServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.LiveTable;

@@ -1,7 +1,7 @@
 package io.stillpoint.system.kill;
 
-import io.stillpoint.mongodb.testing.MongoProcess;
-import io.stillpoint.mongodb.testing.ReplicaSet;
+import io.stillpoint.fixtures.mongodb.MongoProcess;
+import io.stillpoint.fixtures.mongodb.ReplicaSet;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Outcome;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.postgres.RestartableServer;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.RestartableServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.Dump;

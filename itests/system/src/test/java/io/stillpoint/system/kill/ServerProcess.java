@@ -2,7 +2,7 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.postgres.Ports;
+import io.stillpoint.fixtures.postgres.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -2,11 +2,11 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.mongodb.testing.ClusterClient;
-import io.stillpoint.mongodb.testing.MongoProcess;
-import io.stillpoint.mongodb.testing.ReplicaSet;
-import io.stillpoint.mongodb.testing.ShardedCluster;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.mongodb.ClusterClient;
+import io.stillpoint.fixtures.mongodb.MongoProcess;
+import io.stillpoint.fixtures.mongodb.ReplicaSet;
+import io.stillpoint.fixtures.mongodb.ShardedCluster;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.check.HistoryChecker;

@@ -2,7 +2,7 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.Waits;
 import java.nio.file.Path;

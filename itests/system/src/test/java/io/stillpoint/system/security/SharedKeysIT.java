@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.PostgresServers;
 import io.stillpoint.system.Waits;
 import io.stillpoint.system.kill.ServerProcess;

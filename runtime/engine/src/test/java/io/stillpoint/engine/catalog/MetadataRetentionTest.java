@@ -7,7 +7,8 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.support.coordination.Retention;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -44,7 +45,7 @@ class MetadataRetentionTest {
     String database = TestServer.createDatabase();
     try {
       assertBounded(
-          () -> TestBackend.onPostgres(TestServer.address(database), null),
+          () -> TestBackend.onPostgres(TestAddresses.of(database), null),
           () -> TestServer.connect(database),
           "stillpoint.");
     } finally {

@@ -11,10 +11,11 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.Projection;
 import io.stillpoint.postgres.RunningInstance;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +45,8 @@ class TwoServersTest {
 
   @BeforeEach
   void start() {
-    firstInstance = RunningInstance.serving(TestServer.address(database));
-    secondInstance = RunningInstance.serving(TestServer.address(database));
+    firstInstance = RunningInstance.serving(TestAddresses.of(database));
+    secondInstance = RunningInstance.serving(TestAddresses.of(database));
     storage = new FaultyStorage(firstInstance.instance.storage());
     first = new Server(storage);
     second = new Server(secondInstance.instance.storage());

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.protocol.error.ServiceException;
 import java.lang.reflect.InvocationTargetException;
@@ -75,7 +76,7 @@ class SharedHomeTest {
   @Test
   void rejectsPlacementUnreachableByOtherServers() {
     String database = TestServer.createDatabase();
-    Address home = TestServer.address(database);
+    Address home = TestAddresses.of(database);
     String create = CREATE.replace("Ours", "FarAway");
     try (TestBackend first = TestBackend.onPostgres(home, null);
         TestEngine engine = TestEngine.on(first)) {

@@ -8,7 +8,7 @@ import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.engine.catalog.HomeMover.Step;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.Waits;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;

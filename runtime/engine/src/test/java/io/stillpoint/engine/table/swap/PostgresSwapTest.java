@@ -19,10 +19,11 @@ import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableSwap;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.postgres.database.Address;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,11 +62,11 @@ class PostgresSwapTest {
   void start() {
     instances.put("local", TestBackend.inMemory());
     instances.put("left", TestBackend.inFile(folder.resolve("left.db")));
-    instances.put("shared", TestBackend.onPostgres(TestServer.address(databases.get(0)), null));
+    instances.put("shared", TestBackend.onPostgres(TestAddresses.of(databases.get(0)), null));
     instances.put(
         "separate",
         TestBackend.onPostgres(
-            TestServer.address(databases.get(1)), TestServer.address(databases.get(2))));
+            TestAddresses.of(databases.get(1)), TestAddresses.of(databases.get(2))));
     server = new SwapServer(instances, this::write);
   }
 
@@ -153,7 +154,7 @@ class PostgresSwapTest {
   void rejectsTargetUnreachableByOtherServers() {
     Map<String, TestBackend> backends = new LinkedHashMap<>();
     String database = TestServer.createDatabase();
-    Address home = TestServer.address(database);
+    Address home = TestAddresses.of(database);
     try (TestBackend local = TestBackend.onPostgres(home, null);
         TestBackend left = TestBackend.inMemory();
         TestBackend own = TestBackend.inMemory()) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.postgres.TestServer;
+import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;

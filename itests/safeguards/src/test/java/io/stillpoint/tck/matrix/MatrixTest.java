@@ -1,0 +1,141 @@
+package io.stillpoint.tck.matrix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.postgres.TestAddresses;
+import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
+import io.stillpoint.tck.process.WorkerProcess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs a sample of the coordination matrix, or the rows whose title matches {@code
+ * -Dstillpoint.matrix=REGEX}. Writes the results to {@code target/matrix}.
+ */
+class MatrixTest {
+  /** One scenario with its control on each backend, and one interrupted commit. */
+  private static final String SAMPLE =
+      "COORD-1/(cas|blind-control)/SQLite|COORD-4/stale-owner-.*/PostgreSQL|COORD-2/commit-unknown/";
+
+  private static final Set<String> REQUIREMENTS =
+      Set.of("COORD-1", "COORD-2", "COORD-3", "COORD-4", "COORD-5", "COORD-7");
+
+  private static final Pattern ROWS =
+      Pattern.compile(System.getProperty("stillpoint.matrix", SAMPLE));
+
+  @TempDir Path folder;
+
+  private static ScratchServer server() {
+    return new ScratchServer(TestAddresses.of("postgres"), true);
+  }
+
+  private static Row row(String title) {
+    return Matrix.rows().stream()
+        .filter(row -> row.title().equals(title))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  @Tag("matrix")
+  @Tag("COORD-10")
+  void rowsMatchExpectations() throws Exception {
+    List<Row> rows =
+        Matrix.rows().stream().filter(row -> ROWS.matcher(row.title()).find()).toList();
+
+    ScratchServer server = server();
+    List<Matrix.Outcome> outcomes =
+        new Matrix(server, false).run(rows, folder, System.out::println);
+    Report.write(outcomes, Versions.detect(server), Path.of("target", "matrix"));
+    List<String> wrong =
+        outcomes.stream()
+            .filter(outcome -> outcome.verdict() != Verdict.MATCH)
+            .map(Matrix.Outcome::summary)
+            .toList();
+    assertEquals(List.of(), wrong);
+    assertFalse(outcomes.isEmpty(), "no row matches " + ROWS);
+  }
+
+  @Test
+  @Tag("COORD-10")
+  void requirementsHaveControlRows() {
+    List<Row> rows = Matrix.rows();
+    assertTrue(rows.size() >= 16, "too few rows: " + rows.size());
+    Set<String> controlled = new TreeSet<>();
+    rows.stream().filter(Row::isControl).forEach(row -> controlled.add(row.requirement()));
+    assertTrue(controlled.containsAll(REQUIREMENTS), "requirements with a control: " + controlled);
+  }
+
+  /** Deletes a publication part with plain SQL. The independent reader must notice. */
+  @Test
+  @Tag("COORD-10")
+  void detectsInjectedCorruption() throws Exception {
+    assertDetectsCorruption("COORD-2/normal/SQLite", false);
+  }
+
+  /** Covers machines that have neither psql nor sqlite3. */
+  @Test
+  @Tag("COORD-10")
+  @Tag("slow")
+  void detectsInjectedCorruptionThroughJdbc() throws Exception {
+    assertDetectsCorruption("COORD-2/normal/SQLite", true);
+    assertDetectsCorruption("COORD-2/normal/PostgreSQL", true);
+  }
+
+  private void assertDetectsCorruption(String title, boolean forceJdbc) throws Exception {
+    Matrix matrix = new Matrix(server(), forceJdbc);
+    Row intact = row(title);
+    Path rowFolder = folder.resolve(intact.store() + " " + forceJdbc);
+    assertEquals(Verdict.MATCH, matrix.run(intact, rowFolder.resolve("honest")).verdict());
+    Row planted =
+        new Row(
+            intact.requirement(),
+            intact.name(),
+            intact.store(),
+            null,
+            intact.expected(),
+            run -> {
+              WorkerProcess client = run.client();
+              String revision = client.call("counter s");
+              client.call("publish p d 8 s " + revision);
+              run.inject("DELETE FROM publication_parts WHERE number = 3");
+              run.observe("response", "Created");
+              PublicationRows.read(run);
+            });
+    Matrix.Outcome outcome = matrix.run(planted, rowFolder.resolve("planted"));
+    assertEquals(Verdict.MISMATCH, outcome.verdict());
+    assertEquals("1", outcome.reading().get("incomplete"));
+  }
+
+  @Test
+  @Tag("COORD-10")
+  void controlThatDoesNotFailIsInconclusive() {
+    Row control = row("COORD-1/blind-control/SQLite");
+    Row protectedRow = row("COORD-1/cas/SQLite");
+    assertEquals(Verdict.INCONCLUSIVE, RowEvaluator.evaluate(control, protectedRow.expected()));
+    assertEquals(Verdict.MATCH, RowEvaluator.evaluate(protectedRow, protectedRow.expected()));
+    assertEquals(Verdict.MISMATCH, RowEvaluator.evaluate(protectedRow, Map.of()));
+  }
+
+  @Test
+  @Tag("COORD-10")
+  void printsObservedValuesOnlyWhenUnexpected() {
+    Row control = row("COORD-1/blind-control/SQLite");
+    Map<String, String> reading = Map.of("lost updates", "140");
+    assertEquals(
+        "PASS COORD-1/blind-control/SQLite: the control detected the disabled safeguard",
+        new Matrix.Outcome(control, reading, Verdict.MATCH, "").summary());
+    String failure =
+        new Matrix.Outcome(row("COORD-1/cas/SQLite"), reading, Verdict.MISMATCH, "").summary();
+    assertTrue(failure.startsWith("FAIL COORD-1/cas/SQLite: observed {lost updates=140}"), failure);
+  }
+}

@@ -1,0 +1,91 @@
+package io.stillpoint.tck.mutant;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** A module whose sources can be mutated: a backend or the engine. */
+public enum MutantModule {
+  SQLITE("sqlite", "sqlite-bundle"),
+  POSTGRES("postgres", "postgres-bundle"),
+  MONGODB("mongodb", "mongodb-bundle"),
+  CASSANDRA("cassandra", "cassandra-bundle"),
+  /** A test fixture, whose sources have the prefix {@code hooks/}. */
+  ROCKSDB("rocksdb", "sdk/tck"),
+  ENGINE("engine", "runtime/engine");
+
+  /** The project root. Modules that run mutants are two folders below it. */
+  static final Path ROOT = Path.of("..", "..");
+
+  /**
+   * Classes that are never reloaded. All mutants share one server per database, so the class that
+   * starts it and the types in its signatures must be loaded only once.
+   */
+  static final Set<String> SHARED =
+      Set.of(
+          "io.stillpoint.fixtures.cassandra.CassandraTestServer",
+          "io.stillpoint.fixtures.mongodb.ClusterClient",
+          "io.stillpoint.fixtures.mongodb.FailPoint",
+          "io.stillpoint.fixtures.mongodb.MongoBinaries",
+          "io.stillpoint.fixtures.mongodb.MongoProcess",
+          "io.stillpoint.fixtures.mongodb.MongoTestServer",
+          "io.stillpoint.fixtures.mongodb.ReplicaSet",
+          "io.stillpoint.fixtures.mongodb.ShardedCluster",
+          "io.stillpoint.fixtures.postgres.TestServer",
+          "io.stillpoint.postgres.database.Address",
+          "io.stillpoint.support.config.SecretReference");
+
+  private static final String MAIN = "/src/main/java/io/stillpoint/";
+
+  private final String name;
+  private final String folder;
+
+  MutantModule(String name, String folder) {
+    this.name = name;
+    this.folder = folder;
+  }
+
+  /** Resolves a {@link Mutant.Edit#file()}. */
+  private Path source(String file) {
+    String[] parts = file.split("/", 2);
+    return ROOT.resolve(
+        switch (parts[0]) {
+          case "api" -> "api-bundle" + MAIN + file;
+          case "support" -> "runtime/backend-support" + MAIN + file;
+          case "backup", "migration" -> "runtime/" + parts[0] + MAIN + file;
+          case "hooks" -> "sdk/tck/src/test/java/io/stillpoint/tck/" + name + "/" + parts[1];
+          default -> folder + MAIN + name + "/" + file;
+        });
+  }
+
+  /** Reads a source file from the checkout or, on an installed server, from the TCK's test jar. */
+  String readSource(String file) throws IOException {
+    Path source = source(file);
+    if (Files.exists(source)) {
+      return Files.readString(source);
+    }
+    try (InputStream packaged =
+        MutantModule.class.getResourceAsStream("/sources/io/stillpoint/" + name + "/" + file)) {
+      if (packaged == null) {
+        throw new NoSuchFileException(source.toString());
+      }
+      return new String(packaged.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Returns whether a class belongs to this module or to its TCK tests. */
+  boolean contains(String className) {
+    return className.startsWith("io.stillpoint." + name + ".")
+        || className.startsWith("io.stillpoint.tck." + name + ".")
+        || (this == ENGINE && className.matches("io\\.stillpoint\\.(backup|migration)\\..*"));
+  }
+
+  /** Qualifies a test class name with this module's TCK package, unless it has a package. */
+  String qualify(String testClass) {
+    return testClass.contains(".") ? testClass : "io.stillpoint.tck." + name + "." + testClass;
+  }
+}
