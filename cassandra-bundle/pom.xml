@@ -56,17 +56,21 @@
       <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Locates the jars of the server that the tests start. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-cassandra-server</artifactId>
+      <artifactId>stillpoint-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- Publishes the test classes, so that other modules can use CassandraTestServer. -->
+      <!-- Publishes the test classes, for mutants and for tests that start this backend in their own JVM. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

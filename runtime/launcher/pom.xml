@@ -277,7 +277,7 @@
     <!-- The TCK, for the shell's contract:run. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
-      <artifactId>stillpoint-tck</artifactId>
+      <artifactId>stillpoint-safeguard-tests</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
       <exclusions>
@@ -507,7 +507,7 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
-                  <artifactId>stillpoint-tck</artifactId>
+                  <artifactId>stillpoint-safeguard-tests</artifactId>
                   <version>${project.version}</version>
                   <type>test-jar</type>
                   <classifier>tests</classifier>

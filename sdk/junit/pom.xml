@@ -58,7 +58,7 @@
               <target>
                 <delete file="${project.build.outputDirectory}/io/stillpoint/junit/server.zip"/>
                 <zip destfile="${project.build.outputDirectory}/io/stillpoint/junit/server.zip" compress="false" filesonly="true" modificationtime="${project.build.outputTimestamp}">
-                  <fileset dir="${project.basedir}/../launcher/target/stillpoint">
+                  <fileset dir="${project.basedir}/../../runtime/launcher/target/stillpoint">
                     <include name="lib/*.jar"/>
                     <include name="bundles/1-framework/*"/>
                     <include name="bundles/2-storage/stillpoint-sqlite.jar"/>
@@ -70,7 +70,7 @@
                 </zip>
                 <copy todir="${project.build.outputDirectory}/META-INF">
                   <file file="${project.basedir}/../../LICENSE"/>
-                  <file file="${project.basedir}/../launcher/src/main/dist/THIRD-PARTY.md"/>
+                  <file file="${project.basedir}/../../runtime/launcher/src/main/dist/THIRD-PARTY.md"/>
                 </copy>
               </target>
             </configuration>

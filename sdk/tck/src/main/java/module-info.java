@@ -21,6 +21,7 @@ open module io.stillpoint.tck {
   requires software.amazon.awssdk.retries.api;
   requires software.amazon.awssdk.services.dynamodb;
   requires software.amazon.awssdk.utils;
+  requires static org.junit.platform.launcher;
   requires static org.jspecify;
 
   exports io.stillpoint.tck.bundle;

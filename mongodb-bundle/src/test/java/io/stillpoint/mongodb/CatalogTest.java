@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests interrupted deletes, removed spaces, orphans and tables too large for one reply. */
+@Tag("ci")
 class CatalogTest extends TableFixture {
   @ParameterizedTest
   @ValueSource(strings = {"drop", "delete"})

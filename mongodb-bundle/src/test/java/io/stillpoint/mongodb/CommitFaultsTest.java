@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests commits that lose their connection, expire, or race with another server. */
 @Tag("DDB-12")
+@Tag("ci")
 class CommitFaultsTest extends TableFixture {
   private static final String COMMIT = "commitTransaction";
   private static final String UNREPLICATED =

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the status that an instance reports for each kind of deployment and configuration. */
 @Tag("OPS-9")
 @Timeout(180)
+@Tag("ci")
 class ConnectingTest {
   private static final String SECRET = "s3cr3t";
 

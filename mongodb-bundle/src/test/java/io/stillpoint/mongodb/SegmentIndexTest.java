@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the cost of a segment, and its documents that an older server wrote without a bucket. */
 @Tag("DDB-3")
+@Tag("ci")
 class SegmentIndexTest extends TableFixture {
   private static final KeyRange.Segment SEGMENT = new KeyRange.Segment(2, 5);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how snapshots report server errors and damaged data. */
 @Tag("MONGO-3")
+@Tag("ci")
 class SnapshotFaultsTest extends TableFixture {
   private String assertEndsWith(Class<? extends StorageException> type, EntryCursor cursor) {
     String message = assertThrows(type, cursor::next, "[MONGO-3/error]").getMessage();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how an instance connects, and the status it reports until it serves. */
+@Tag("ci")
 class ConnectingTest {
   private static Deadline defaultDeadline() {
     return Deadline.after(Duration.ofSeconds(10));

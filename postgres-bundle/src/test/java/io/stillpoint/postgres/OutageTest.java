@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a serving instance through database outages, failovers and write failures. */
 @Tag("DDB-12")
+@Tag("ci")
 class OutageTest {
   private static final EntryKey KEY = new EntryKey(Bytes.utf8("k"), Bytes.EMPTY);
 

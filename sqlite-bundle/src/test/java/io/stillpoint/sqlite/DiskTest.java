@@ -13,11 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests behavior on a full disk and after a failed sync (OPS-9). */
 @Tag("OPS-9")
 @Timeout(120)
+@Tag("ci")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs LD_PRELOAD and unshare")
 class DiskTest {
   /** A preload library that fails syncs while a given file exists. The system tests also use it. */
   private static final Path FAILING_SYNC = Path.of("src", "test", "c", "failing-sync.c");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The connection must stay open until the call returns.
  */
 @Timeout(60)
+@Tag("ci")
 class LateCallTest {
   /** Longer than the instance's internal shutdown timeouts. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(2_500);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests detection and rescue of a deleted, truncated or replaced database file (OPS-9). */
 @Tag("OPS-9")
+@Tag("ci")
 class LostFileTest {
   @TempDir Path folder;
 

@@ -2,7 +2,9 @@ package io.stillpoint.cassandra.tck;
 
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.suite.BackendFeatures;
 import io.stillpoint.tck.suite.BackendTck;
+import io.stillpoint.tck.suite.Feature;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Tag;
  */
 @Tag("CASS-1")
 @Tag("properties")
+@BackendFeatures({Feature.DURABLE, Feature.OVERLAPPING, Feature.NO_SNAPSHOTS})
+@Tag("ci")
 class CassandraContractTest extends BackendTck {
   private static String keyspace;
 

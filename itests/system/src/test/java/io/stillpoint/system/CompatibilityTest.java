@@ -15,13 +15,20 @@ import org.junit.jupiter.api.Test;
 
 /** Checks docs/backends/compatibility.md against this build's TCK results. */
 @Tag("VEND-4")
+@Tag("ci")
 class CompatibilityTest {
   private static final Path ROOT = Path.of(System.getProperty("stillpoint.root"));
 
   @Test
   void documentedTableMatchesTckResults() throws IOException {
     List<ContractResult> observed = new ArrayList<>();
-    for (String module : List.of("sdk/tck", "sdk/template")) {
+    for (String module :
+        List.of(
+            "sqlite-bundle",
+            "postgres-bundle",
+            "mongodb-bundle",
+            "cassandra-bundle",
+            "sdk/template")) {
       Path results = ROOT.resolve(module).resolve("target/contracts");
       Assumptions.assumeTrue(Files.exists(results), "not run: no results of " + module);
       observed.addAll(ContractResult.readAll(results));

@@ -11,7 +11,9 @@ import io.stillpoint.fixtures.mongodb.MongoBinaries;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.suite.BackendFeatures;
 import io.stillpoint.tck.suite.BackendTck;
+import io.stillpoint.tck.suite.Feature;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Test;
 @Tag("MONGO-4")
 @Tag("MONGO-5")
 @Tag("properties")
+@BackendFeatures({Feature.DURABLE, Feature.OVERLAPPING, Feature.SNAPSHOTS})
+@Tag("ci")
 class MongoContractTest extends BackendTck {
   @BeforeAll
   static void requireServer() {

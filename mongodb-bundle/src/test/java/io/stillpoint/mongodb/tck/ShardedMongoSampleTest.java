@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The part of {@link ShardedMongoContractTest} that the default build runs. */
 @Tag("MONGO-7")
+@Tag("ci")
 class ShardedMongoSampleTest implements BackendSource {
   @BeforeAll
   static void requireCluster() {

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests recovery from failures between the commits of a table operation in the separate layout. */
+@Tag("ci")
 class SeparateLayoutTest {
   private static final String ACCOUNT = "000000000000";
   private static final String SPARED =

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the rows a change depends on stay locked until it commits. Each test pauses the change
  * by blocking its last statement from another session.
  */
+@Tag("ci")
 class RowLockingTest {
   private final String database = TestServer.createDatabase();
   private RunningInstance running;

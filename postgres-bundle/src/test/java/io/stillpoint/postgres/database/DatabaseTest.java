@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests transactions, deadlines, aborts and the outcomes of calls that lose their connection. */
+@Tag("ci")
 class DatabaseTest {
   private String name;
   private Database database;

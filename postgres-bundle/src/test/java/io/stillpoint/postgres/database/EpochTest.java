@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when a joining server raises the recovery epoch, and which tokens that fences. */
 @Tag("COORD-7")
+@Tag("ci")
 class EpochTest {
   private final String database = TestServer.createDatabase();
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Tests deletes and definition changes during a long autovacuum. PostgreSQL cancels the worker only
  * after a session has waited for it for {@code deadlock_timeout}.
  */
+@Tag("ci")
 class AutovacuumTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 

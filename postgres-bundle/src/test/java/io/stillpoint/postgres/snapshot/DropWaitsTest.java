@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * Tests each way in which a delete's lock wait can end: success, timeout, deadlock or cancellation.
  */
 @Tag("DROP-2")
+@Tag("ci")
 class DropWaitsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

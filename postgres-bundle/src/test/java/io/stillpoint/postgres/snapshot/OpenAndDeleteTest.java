@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the interleavings of opening a snapshot and deleting the same table. */
+@Tag("ci")
 class OpenAndDeleteTest {
   private static final int PAIRS = Integer.getInteger("stillpoint.rounds", 1) > 1 ? 80 : 20;
 

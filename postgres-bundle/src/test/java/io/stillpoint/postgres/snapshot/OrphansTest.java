@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that orphans are found and reclaimed, and that other relations never are. */
 @Tag("DROP-11")
+@Tag("ci")
 class OrphansTest {
   /** A lower bound on the statements of a creation. */
   private static final int MIN_STATEMENTS = 3;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the poller completes deferred drops, on a wake-up or by polling, once their locks are
  * released.
  */
+@Tag("ci")
 class PollerTest {
   private static final Duration LONG_INTERVAL = Duration.ofMinutes(5);
 

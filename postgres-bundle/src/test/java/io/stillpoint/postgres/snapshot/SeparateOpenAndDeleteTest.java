@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the inherited tests with a separate catalog database. */
+@Tag("ci")
 class SeparateOpenAndDeleteTest extends OpenAndDeleteTest {
   @Override
   TestLayout layout() {

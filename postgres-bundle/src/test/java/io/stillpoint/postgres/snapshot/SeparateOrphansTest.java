@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Runs the inherited tests with a separate catalog database, where a creation takes three commits.
  */
 @Tag("DROP-11")
+@Tag("ci")
 class SeparateOrphansTest extends OrphansTest {
   @Override
   TestLayout layout() {

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the locks, limits and failure handling of a snapshot's transaction. */
+@Tag("ci")
 class SnapshotTransactionTest {
   /** Optionally runs an extra statement before each fetch. */
   private static final class FetchInterceptor implements StepListener {

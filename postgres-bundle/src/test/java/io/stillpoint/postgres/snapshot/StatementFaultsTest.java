@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("DROP-4")
 @Tag("kills")
+@Tag("ci")
 class StatementFaultsTest {
   private static final int ITEMS = 5;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests stopping the database while a snapshot is being read, and the recovery afterward. */
+@Tag("ci")
 class StoppedDatabaseTest {
   static final StepListener SMALL_PAGES =
       new StepListener() {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that concurrent batches share one commit and still get individual outcomes. */
 @Tag("DDB-11")
 @Tag("DDB-12")
+@Tag("ci")
 class CommitterTest {
   private static final Bytes VALUE = Bytes.utf8("value");
 

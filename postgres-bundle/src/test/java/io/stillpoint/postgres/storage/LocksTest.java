@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * no row.
  */
 @Tag("DDB-11")
+@Tag("ci")
 class LocksTest {
   private static final String KEY_STAYS_LOCKED =
       "[DDB-11/evaluated] an evaluated key does not change before the commit";

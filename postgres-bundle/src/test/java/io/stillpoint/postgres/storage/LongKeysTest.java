@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the order and uniqueness of keys that differ only after the indexed prefix. */
 @Tag("PG-10")
+@Tag("ci")
 class LongKeysTest {
   private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
   private final Random random = new Random(seed);

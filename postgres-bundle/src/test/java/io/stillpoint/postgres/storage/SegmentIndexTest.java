@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests when the segment index is built, and that a build holds up neither scans nor changes. */
 @Tag("DDB-3")
+@Tag("ci")
 class SegmentIndexTest {
   private static final KeyRange.Segment SEGMENT = new KeyRange.Segment(3, 8);
   private final TestTable fixture = new TestTable();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the snapshot contract on PostgreSQL with a separate catalog database. */
+@Tag("ci")
 class PostgresSeparateSnapshotTest implements BackendSource {
   @Override
   public BackendUnderTest backend() throws IOException {

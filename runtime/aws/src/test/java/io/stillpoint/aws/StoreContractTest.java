@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs one contract against a directory and an S3-compatible server. */
 @Tag("BKP-2")
+@Tag("ci")
 class StoreContractTest {
   private static final Bytes CONTENT = Bytes.utf8("content");
   private static final SdkConnector CONNECTOR = new SdkConnector();

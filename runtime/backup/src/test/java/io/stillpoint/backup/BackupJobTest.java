@@ -38,6 +38,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Tests waiting, cancellation, failure and takeover of backup and restore jobs. */
 @Tag("BKP-3")
+@Tag("ci")
 class BackupJobTest extends BackupFixture {
   private final CompletableFuture<Thread> paused = new CompletableFuture<>();
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("BKP-3")
 @Tag("BKP-4")
 @Tag("kills")
+@Tag("ci")
 class BackupKillTest {
   static List<BackupStep> steps() {
     return Integer.getInteger("stillpoint.rounds", 1) > 1

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Damages a backup in each way, and checks that it is rejected before anything is written. */
 @Tag("BKP-1")
 @Tag("BKP-4")
+@Tag("ci")
 class DamagedBackupTest extends BackupFixture {
   private String id;
 

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loses deployments, and recovers them on new servers from the store alone. */
 @Tag("BKP-8")
+@Tag("ci")
 class DisasterRecoveryTest extends DeploymentsFixture {
   @Test
   void warnsOfAnUnfinishedMigration() {

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests imports and exports on a bucket that is a directory. */
 @Tag("BKP-6")
 @Tag("DDB-6")
+@Tag("ci")
 class ImportExportTest extends BackupFixture {
   private static final String JSON = "'InputFormat':'DYNAMODB_JSON'";
   private static final String CSV = "'InputFormat':'CSV'";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that neither a wrong clock, a stray database nor a namesake decides what is restored. */
 @Tag("BKP-8")
+@Tag("ci")
 class LatestDataTest extends DeploymentsFixture {
   private static final Duration HOUR = Duration.ofHours(1);
 

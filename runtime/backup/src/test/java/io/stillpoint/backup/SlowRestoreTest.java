@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restores into a backend that takes only small batches. */
 @Tag("BKP-4")
+@Tag("ci")
 class SlowRestoreTest {
   /** More than a batch size is held after a failure, so that the load also fails in mid-file. */
   private static final int ITEMS = 50;

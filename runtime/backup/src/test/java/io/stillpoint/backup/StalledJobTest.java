@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the metadata store.
  */
 @Tag("OPS-7")
+@Tag("ci")
 class StalledJobTest {
   private final SlowBackend slow = new SlowBackend();
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests backups from a backend whose snapshots end early without an error. */
 @Tag("RT-6")
+@Tag("ci")
 class TruncatedSnapshotTest extends BackupFixture {
   private static final int ITEMS = 120;
 

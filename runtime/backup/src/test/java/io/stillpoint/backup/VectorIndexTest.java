@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rules of vector indexes, and their part in backups and other table features. */
 @Tag("DDB-13")
+@Tag("ci")
 class VectorIndexTest extends VerifyFixture {
   private static final String SCHEMA =
       "'SearchSchema':[{'AttributeName':'f','SearchSchemaElementType':'INLINE_FILTER'},{'AttributeName':'g','SearchSchemaElementType':'HASH'}],";

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies a table on SQLite. */
 @Tag("OPS-12")
+@Tag("ci")
 class VerifyTest extends VerifyFixture {
   private TestBackend far;
 

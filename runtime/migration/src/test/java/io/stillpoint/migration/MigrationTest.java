@@ -73,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrates between two engines in this process, through a {@link FaultProxy}. */
 @Tag("BKP-10")
+@Tag("ci")
 class MigrationTest {
   private static final String TABLE = "{'TableName':'Orders'}";
   private static final String STREAM =

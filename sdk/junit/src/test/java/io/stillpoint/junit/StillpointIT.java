@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -34,6 +36,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Runs sample test classes, whose class path has none of the server's libraries. */
 @Tag("RUN-1")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class StillpointIT {
   private static final String TABLE =
       "{'TableName':'Music','BillingMode':'PAY_PER_REQUEST',"

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests online copies of a file database. */
 @Tag("LITE-5")
 @Timeout(120)
+@Tag("ci")
 class CopyTest {
   @TempDir Path folder;
   private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests locking, WAL growth and ordering for snapshots of a file database. */
 @Timeout(120)
+@Tag("ci")
 class FileSnapshotTest {
   @TempDir Path folder;
   private final SnapshotProbe probe = new SnapshotProbe();

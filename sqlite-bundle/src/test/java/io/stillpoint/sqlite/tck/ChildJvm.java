@@ -1,13 +1,15 @@
 package io.stillpoint.sqlite.tck;
 
-import io.stillpoint.tck.mutant.MutantLoader;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a Java process on the test class path, preceded by the current mutant's classes, if any. */
@@ -18,9 +20,15 @@ final class ChildJvm {
 
   /** Returns the value for the {@code -cp} option. */
   static String classPath() {
-    String changed = MutantLoader.changedClasses();
-    return (changed == null ? "" : changed + File.pathSeparator)
+    return mutantClasses().map(folder -> folder + File.pathSeparator).orElse("")
         + System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+  }
+
+  /** The mutant runner names its classes in the context class loader. */
+  private static Optional<Path> mutantClasses() {
+    return Thread.currentThread().getContextClassLoader() instanceof URLClassLoader mutant
+        ? Optional.of(Path.of(URI.create(mutant.getURLs()[0].toString())))
+        : Optional.empty();
   }
 
   /**
@@ -37,7 +45,7 @@ final class ChildJvm {
       command.add("-Dstillpoint.tck.writerSeconds=" + writerSeconds);
     }
     String results = System.getProperty("stillpoint.tck.results");
-    if (results != null && MutantLoader.changedClasses() == null) {
+    if (results != null && mutantClasses().isEmpty()) {
       // Include the child's contract results in the report.
       command.add("-Dstillpoint.tck.results=" + results);
     }

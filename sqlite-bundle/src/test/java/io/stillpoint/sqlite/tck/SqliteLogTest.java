@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the write-ahead log stays short under load and that bulk work uses short transactions.
  */
 @Tag("LITE-6")
+@Tag("ci")
 class SqliteLogTest extends ContractTest implements BackendSource {
   private static final int VALUE = 100_000;
   private static final int PUTS = 400;

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("LITE-6")
 @Timeout(120)
+@Tag("ci")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs LD_PRELOAD")
 class SqliteSyncTest {
   /**
    * A preload library that blocks syncs while the file $HOLD_SYNC exists, and then creates

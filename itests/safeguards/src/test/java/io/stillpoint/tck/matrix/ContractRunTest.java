@@ -14,10 +14,14 @@ import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the matrix as an operator would, with a role whose only privilege is CREATEDB. */
 @Tag("COORD-10")
+@Tag("ci")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class ContractRunTest {
   private static final String PASSWORD = "secret-of-the-contract";
 

@@ -15,12 +15,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs a sample of the coordination matrix, or the rows whose title matches {@code
  * -Dstillpoint.matrix=REGEX}. Writes the results to {@code target/matrix}.
  */
+@Tag("ci")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class MatrixTest {
   /** One scenario with its control on each backend, and one interrupted commit. */
   private static final String SAMPLE =

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * no version gaps. The two backends number their migrations independently.
  */
 @Tag("COORD-6")
+@Tag("ci")
 class SchemaParityTest {
   private static final Set<String> TABLES =
       Set.of(

@@ -23,6 +23,8 @@ public final class MutantCheck {
   private static final List<String> TEST_SOURCES =
       List.of(
           "sdk/tck/src",
+          "itests/safeguards/src",
+          "cassandra-bundle/src/test",
           "sqlite-bundle/src/test",
           "postgres-bundle/src/test",
           "mongodb-bundle/src/test",

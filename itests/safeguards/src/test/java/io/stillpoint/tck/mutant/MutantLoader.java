@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reloads a module and its tests, substituting a mutant's compiled classes. The SPI, the TCK, JUnit
- * and the database drivers come from the parent loader.
+ * Reloads a module and its tests, substituting a mutant's compiled classes. The SPI, the TCK,
+ * JUnit, the fixtures and the database drivers come from the parent loader.
  */
 public final class MutantLoader extends URLClassLoader {
   private final MutantModule module;
@@ -35,10 +35,9 @@ public final class MutantLoader extends URLClassLoader {
 
   /** The support library is reloaded only if it is mutated, so that its classes see the change. */
   private boolean isReloaded(String name) {
-    return !MutantModule.SHARED.contains(name)
-        && (module.contains(name)
-            || (name.startsWith("io.stillpoint.support.")
-                && Files.exists(classes.resolve("io/stillpoint/support"))));
+    return module.contains(name)
+        || (name.startsWith("io.stillpoint.support.")
+            && Files.exists(classes.resolve("io/stillpoint/support")));
   }
 
   @Override

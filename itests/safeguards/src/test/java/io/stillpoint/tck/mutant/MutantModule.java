@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Set;
 
 /** A module whose sources can be mutated: a backend or the engine. */
 public enum MutantModule {
@@ -15,29 +14,11 @@ public enum MutantModule {
   MONGODB("mongodb", "mongodb-bundle"),
   CASSANDRA("cassandra", "cassandra-bundle"),
   /** A test fixture, whose sources have the prefix {@code hooks/}. */
-  ROCKSDB("rocksdb", "sdk/tck"),
+  ROCKSDB("rocksdb", "itests/safeguards"),
   ENGINE("engine", "runtime/engine");
 
   /** The project root. Modules that run mutants are two folders below it. */
   static final Path ROOT = Path.of("..", "..");
-
-  /**
-   * Classes that are never reloaded. All mutants share one server per database, so the class that
-   * starts it and the types in its signatures must be loaded only once.
-   */
-  static final Set<String> SHARED =
-      Set.of(
-          "io.stillpoint.fixtures.cassandra.CassandraTestServer",
-          "io.stillpoint.fixtures.mongodb.ClusterClient",
-          "io.stillpoint.fixtures.mongodb.FailPoint",
-          "io.stillpoint.fixtures.mongodb.MongoBinaries",
-          "io.stillpoint.fixtures.mongodb.MongoProcess",
-          "io.stillpoint.fixtures.mongodb.MongoTestServer",
-          "io.stillpoint.fixtures.mongodb.ReplicaSet",
-          "io.stillpoint.fixtures.mongodb.ShardedCluster",
-          "io.stillpoint.fixtures.postgres.TestServer",
-          "io.stillpoint.postgres.database.Address",
-          "io.stillpoint.support.config.SecretReference");
 
   private static final String MAIN = "/src/main/java/io/stillpoint/";
 
@@ -57,7 +38,7 @@ public enum MutantModule {
           case "api" -> "api-bundle" + MAIN + file;
           case "support" -> "runtime/backend-support" + MAIN + file;
           case "backup", "migration" -> "runtime/" + parts[0] + MAIN + file;
-          case "hooks" -> "sdk/tck/src/test/java/io/stillpoint/tck/" + name + "/" + parts[1];
+          case "hooks" -> folder + "/src/test/java/" + tckPackage().replace('.', '/') + parts[1];
           default -> folder + MAIN + name + "/" + file;
         });
   }
@@ -80,12 +61,17 @@ public enum MutantModule {
   /** Returns whether a class belongs to this module or to its TCK tests. */
   boolean contains(String className) {
     return className.startsWith("io.stillpoint." + name + ".")
-        || className.startsWith("io.stillpoint.tck." + name + ".")
+        || className.startsWith(tckPackage())
         || (this == ENGINE && className.matches("io\\.stillpoint\\.(backup|migration)\\..*"));
   }
 
   /** Qualifies a test class name with this module's TCK package, unless it has a package. */
   String qualify(String testClass) {
-    return testClass.contains(".") ? testClass : "io.stillpoint.tck." + name + "." + testClass;
+    return testClass.contains(".") ? testClass : tckPackage() + testClass;
+  }
+
+  /** Returns the package of the tests that run the TCK on this module, with a trailing dot. */
+  private String tckPackage() {
+    return this == ROCKSDB ? "io.stillpoint.tck.rocksdb." : "io.stillpoint." + name + ".tck.";
   }
 }

@@ -76,6 +76,7 @@ class MutantsTest {
   }
 
   @TestFactory
+  @Tag("ci")
   Stream<DynamicTest> areCaught() {
     return table.tests(LISTS);
   }
@@ -85,12 +86,5 @@ class MutantsTest {
     MutantCheck.assertUpToDate(
         Stream.concat(LISTS.stream().flatMap(List::stream), MatrixMutants.all().stream()).toList(),
         folder);
-  }
-
-  @Test
-  void sharedClassesExist() throws ClassNotFoundException {
-    for (String name : MutantModule.SHARED) {
-      Class.forName(name, false, getClass().getClassLoader());
-    }
   }
 }

@@ -19,6 +19,8 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
@@ -27,6 +29,8 @@ import org.sqlite.SQLiteDataSource;
  * SQLite file, and verifies the result through plain JDBC. The seed selects the step of the first
  * kill; {@code -Dstillpoint.workerKills=N} sets the number of kills.
  */
+@Tag("ci")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class ProcessesTest {
 
   private static final int PROCESSES = 8;

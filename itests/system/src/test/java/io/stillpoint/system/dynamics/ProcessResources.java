@@ -16,10 +16,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /**
- * Detects leaked threads and file descriptors in this JVM. Threads, sockets and pipes that exist at
- * construction are ignored, because they belong to other tests.
+ * Detects leaked threads and, on Linux, file descriptors in this JVM. Threads, sockets and pipes
+ * that exist at construction are ignored, because they belong to other tests.
  */
 final class ProcessResources {
   private static final Path HANDLES = Path.of("/proc/self/fd");
@@ -103,6 +104,9 @@ final class ProcessResources {
   }
 
   private static List<String> handles() {
+    if (!OS.LINUX.isCurrentOs()) {
+      return List.of();
+    }
     try (Stream<Path> handles = Files.list(HANDLES)) {
       return handles.map(ProcessResources::target).filter(target -> !target.isEmpty()).toList();
     } catch (IOException e) {

@@ -45,7 +45,10 @@ final class Browser implements AutoCloseable {
 
   Browser() {
     ChromeOptions options = new ChromeOptions();
-    options.setBinary(Programs.require("chromium", "chromium").toFile());
+    // Selenium downloads Chrome and its driver if they are not installed.
+    ChromeDriverService.Builder service = new ChromeDriverService.Builder();
+    Programs.find("chromium").ifPresent(browser -> options.setBinary(browser.toFile()));
+    Programs.find("chromedriver").ifPresent(path -> service.usingDriverExecutable(path.toFile()));
     // Chromium's sandbox does not start as root. The browser visits only the server under test.
     options.addArguments(
         "--headless",
@@ -55,12 +58,7 @@ final class Browser implements AutoCloseable {
         "--hide-scrollbars",
         "--force-prefers-reduced-motion");
     options.setAcceptInsecureCerts(true);
-    driver =
-        new ChromeDriver(
-            new ChromeDriverService.Builder()
-                .usingDriverExecutable(Programs.require("chromedriver", "chromium-driver").toFile())
-                .build(),
-            options);
+    driver = new ChromeDriver(service.build(), options);
     driver.executeCdpCommand(
         "Page.addScriptToEvaluateOnNewDocument", Map.of("source", INSTRUMENTS));
     emulate(1280, "light");

@@ -85,6 +85,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Tag("browser")
   void completesSwapUnderLoad() throws Exception {
     browser.open(admin.address());
     browser.awaitText("Nothing is running.*No requests yet");

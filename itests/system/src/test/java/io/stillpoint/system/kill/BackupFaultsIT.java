@@ -16,6 +16,8 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
@@ -24,6 +26,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 @Tag("BKP-3")
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs unshare")
 class BackupFaultsIT {
   @TempDir Path data;
   @TempDir Path outside;

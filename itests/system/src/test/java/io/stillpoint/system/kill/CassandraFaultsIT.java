@@ -41,6 +41,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -55,6 +57,7 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
  */
 @Tag("ring")
 @Tag("DDB-12")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 class CassandraFaultsIT {
   private static final int ROUNDS = Integer.getInteger("stillpoint.ringRounds", 10);
   private static final String ADDED_INDEX = "added";

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
@@ -27,6 +29,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 @Tag("OPS-9")
 @Tag("slow")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs LD_PRELOAD and unshare")
 class DiskIT {
   private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(20);
   private static final String TABLE = "load";

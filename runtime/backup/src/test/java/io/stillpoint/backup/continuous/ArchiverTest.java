@@ -77,6 +77,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the archiver pass by pass on SQLite and a directory store. */
 @Tag("DDB-6")
+@Tag("ci")
 class ArchiverTest {
   private static final TableDefinition TABLE =
       new TableDefinition(

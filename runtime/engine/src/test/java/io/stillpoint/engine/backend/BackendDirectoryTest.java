@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests service registration, leasing, admission and draining. */
 @Tag("RT-1")
+@Tag("ci")
 class BackendDirectoryTest {
   private final BackendDirectory directory = new BackendDirectory(true);
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * queues for one of a few processors, and then waits for the network. Times are in milliseconds.
  */
 @Tag("RT-13")
+@Tag("ci")
 class SharingTest {
   @ParameterizedTest
   @CsvSource({"2, 10, 1, a", "2, 100, 1, a", "8, 10, 1, a", "2, 10, 16, b"})

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * databases, and the instance {@code extra} holds a table unless a test says otherwise.
  */
 @Tag("OPS-17")
+@Tag("ci")
 class TimelinesTest {
   private static final String HOME = "local";
   private static final String EXTRA = "extra";

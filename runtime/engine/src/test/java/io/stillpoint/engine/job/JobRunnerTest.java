@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests job runners that share a queue on SQLite. Each runner represents one server. */
 @Tag("COORD-5")
+@Tag("ci")
 class JobRunnerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LEASE = Duration.ofSeconds(20);

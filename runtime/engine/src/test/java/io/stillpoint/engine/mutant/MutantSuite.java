@@ -40,6 +40,7 @@ public abstract class MutantSuite {
   }
 
   @TestFactory
+  @Tag("ci")
   Stream<DynamicTest> areCaught() {
     return table.tests(lists);
   }

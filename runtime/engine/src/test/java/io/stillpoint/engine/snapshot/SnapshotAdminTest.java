@@ -73,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests exports, online copies and the snapshot list on SQLite. */
 @Tag("OPS-1")
 @Timeout(60)
+@Tag("ci")
 class SnapshotAdminTest {
   private static final String ACCOUNT = "000000000000";
   private static final KeySchema KEY =

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -118,6 +120,7 @@ class HttpComponentTest {
 
   @Test
   @Tag("OPS-5")
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
   void rebindsOnlyWhenAddressChanges() throws Exception {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();

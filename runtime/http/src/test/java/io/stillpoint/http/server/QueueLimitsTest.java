@@ -10,9 +10,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each queue rejects work at its limit and recovers afterwards. */
+@Tag("ci")
 class QueueLimitsTest extends ServerTest {
   /** Netty's maximum read size. */
   private static final int ONE_BUFFER = 64 * 1024;

@@ -11,9 +11,11 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the timeouts that disconnect slow clients. */
+@Tag("ci")
 class SlowClientTest extends ServerTest {
   /**
    * Sends a byte every 20 ms until the server responds or disconnects. Returns false after 10 s.

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("OPS-5")
+@Tag("ci")
 class TlsTest extends ServerTest {
   private static final String PASSWORD = "test-only";
 

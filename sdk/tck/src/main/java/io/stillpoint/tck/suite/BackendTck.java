@@ -37,7 +37,6 @@ import io.stillpoint.tck.storage.OverlapContract;
 import io.stillpoint.tck.storage.RangeContract;
 import io.stillpoint.tck.storage.ReadContract;
 import io.stillpoint.tck.storage.WeakeningContract;
-import io.stillpoint.tck.suite.Needs.Feature;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.ExtendWith;
 

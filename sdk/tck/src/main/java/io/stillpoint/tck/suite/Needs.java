@@ -10,20 +10,4 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 @interface Needs {
   Feature[] value();
-
-  /** What a backend declares, or its instance offers. */
-  enum Feature {
-    DURABLE("the backend is not durable"),
-    EXCLUSIVE("the update mode is OVERLAPPING"),
-    OVERLAPPING("the update mode is EXCLUSIVE"),
-    SNAPSHOTS("the backend has no snapshots"),
-    NO_SNAPSHOTS("the backend has snapshots"),
-    COORDINATION("the backend has no coordination store");
-
-    final String absence;
-
-    Feature(String absence) {
-      this.absence = absence;
-    }
-  }
 }

@@ -3,15 +3,16 @@ package io.stillpoint.tck.suite;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
-import io.stillpoint.tck.suite.Needs.Feature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
@@ -30,12 +31,9 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
     }
     Run run =
         store(test).getOrComputeIfAbsent(tck(test).getClass(), key -> probe(tck(test)), Run.class);
-    Needs needs = test.getRequiredTestClass().getAnnotation(Needs.class);
-    for (Feature feature : needs == null ? new Feature[0] : needs.value()) {
-      if (!run.features().contains(feature)) {
-        run.report().add(TckReport.Section.NOT_APPLICABLE, contract(test), feature.absence);
-        return ConditionEvaluationResult.disabled("not applicable: " + feature.absence);
-      }
+    Optional<Feature> missing = missing(run.features(), test.getRequiredTestClass());
+    if (missing.isPresent()) {
+      return ConditionEvaluationResult.disabled("not applicable: " + missing.get().absence);
     }
     String name = contract(test) + "#" + test.getRequiredTestMethod().getName();
     if (!Pattern.compile(System.getProperty("stillpoint.tck.only", "")).matcher(name).find()) {
@@ -70,10 +68,38 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       if (instance.coordination() != null) {
         features.add(Feature.COORDINATION);
       }
-      return new Run(features, new TckReport(backend.name()));
+      checkListedFeatures(tck.getClass(), features);
+      TckReport report = new TckReport(backend.name());
+      for (Class<?> contract : BackendTck.class.getDeclaredClasses()) {
+        missing(features, contract)
+            .ifPresent(
+                feature ->
+                    report.add(
+                        TckReport.Section.NOT_APPLICABLE,
+                        Contracts.name(contract),
+                        feature.absence));
+      }
+      return new Run(features, report);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static void checkListedFeatures(Class<?> tck, Set<Feature> actual) {
+    BackendFeatures listed = tck.getAnnotation(BackendFeatures.class);
+    if (listed != null && !actual.equals(Set.of(listed.value()))) {
+      throw new AssertionError(
+          "The backend has the features %s. List exactly these in @BackendFeatures on %s."
+              .formatted(actual, tck.getSimpleName()));
+    }
+  }
+
+  /** Returns a feature that the contract needs and the backend lacks. */
+  private static Optional<Feature> missing(Set<Feature> features, Class<?> contract) {
+    return Stream.ofNullable(contract.getAnnotation(Needs.class))
+        .flatMap(needs -> Stream.of(needs.value()))
+        .filter(feature -> !features.contains(feature))
+        .findFirst();
   }
 
   @Override

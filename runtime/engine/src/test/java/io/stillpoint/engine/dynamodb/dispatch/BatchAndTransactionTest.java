@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the batch and transaction operations through the request handler. */
 @Tag("DDB-4")
+@Tag("ci")
 class BatchAndTransactionTest {
   private final AtomicReference<Instant> now =
       new AtomicReference<>(Instant.parse("2026-12-01T00:00:00Z"));

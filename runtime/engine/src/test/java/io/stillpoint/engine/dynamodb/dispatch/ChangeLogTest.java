@@ -73,6 +73,7 @@ import org.junit.jupiter.api.Test;
  * Tests the change log without background tasks, so that each test decides when the sequencer runs.
  */
 @Tag("DDB-6")
+@Tag("ci")
 class ChangeLogTest {
   private final Sqlite sqlite = Sqlite.inMemory();
   private final FaultyStorage storage = new FaultyStorage(sqlite.storage());

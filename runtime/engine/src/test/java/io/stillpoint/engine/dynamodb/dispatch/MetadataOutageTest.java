@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a server whose metadata store fails while its home instance still claims to serve. */
 @Tag("OPS-7")
+@Tag("ci")
 class MetadataOutageTest {
   enum Fault {
     REFUSES,

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that parsing stays within the request budget and that large bodies are parsed on a pool.
  */
 @Tag("DDB-10")
+@Tag("ci")
 class RequestMemoryTest {
   private static final int CAPACITY = 4 << 20;
   private static final String TINY = "{'N':'1'}";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a short response budget yields smaller responses or a 503. */
 @Tag("DDB-10")
+@Tag("ci")
 class ResponseMemoryTest {
   private static final int ITEMS = 12;
   private static final int ITEM_BYTES = 300_000;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests table operations that take their instance longer than a request may last. */
 @Tag("DDB-1")
+@Tag("ci")
 class SlowTableOperationsTest {
   private static final String ADD_INDEX =
       "{'TableName':'FarUpdated','AttributeDefinitions':[{'AttributeName':'g','AttributeType':'S'}],"

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Sends random PartiQL statements, both valid and damaged, through the whole request path. */
 @Tag("DDB-7")
 @Tag("properties")
+@Tag("ci")
 class StatementFuzzTest {
   private static final int ROUNDS = Integer.getInteger("stillpoint.rounds", 1);
   private static final List<String> VALID =

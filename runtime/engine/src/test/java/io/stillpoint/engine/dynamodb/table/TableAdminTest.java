@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests table listings and name reuse as instances are added and removed. */
 @Tag("OPS-1")
+@Tag("ci")
 class TableAdminTest {
   private static final String CREATE =
       "{\"TableName\":\"FarAway\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"

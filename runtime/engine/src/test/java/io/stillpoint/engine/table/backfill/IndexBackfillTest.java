@@ -64,6 +64,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("properties")
 @Tag("DDB-5")
+@Tag("ci")
 class IndexBackfillTest {
   private static final int RUNS = 100 * Integer.getInteger("stillpoint.rounds", 1);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the takeover of table intents among servers that share a metadata store. */
 @Tag("RT-11")
+@Tag("ci")
 class SharedHomeTest {
   private static final String CREATE =
       "{\"TableName\":\"Ours\",\"BillingMode\":\"PAY_PER_REQUEST\",\"AttributeDefinitions\":"

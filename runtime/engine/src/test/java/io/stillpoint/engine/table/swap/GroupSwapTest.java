@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that tables written in the same transactions move together and end up on one instance. */
 @Tag("RT-5")
+@Tag("ci")
 class GroupSwapTest {
   private static final String FIRST = "Customers";
   private static final String LAST = "Orders";

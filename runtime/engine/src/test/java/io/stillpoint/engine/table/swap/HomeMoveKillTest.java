@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("COORD-11")
 @Tag("kills")
+@Tag("ci")
 class HomeMoveKillTest {
   @TempDir Path folder;
 

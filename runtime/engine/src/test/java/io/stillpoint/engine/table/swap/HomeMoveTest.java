@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves the metadata store from 'local' to 'right', next to swaps, other servers and restores. */
 @Tag("COORD-11")
+@Tag("ci")
 class HomeMoveTest {
   @TempDir Path folder;
 

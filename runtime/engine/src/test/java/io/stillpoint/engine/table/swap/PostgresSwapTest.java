@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Swaps a table between SQLite and both PostgreSQL layouts, with writes between the steps. */
 @Tag("RT-5")
+@Tag("ci")
 class PostgresSwapTest {
   /** The steps after which the test writes. None falls within the write pause. */
   private static final List<SwapStep> STEPS =

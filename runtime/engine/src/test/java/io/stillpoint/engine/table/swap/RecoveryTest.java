@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests particular restores around a swap, and the safeguards of {@code backend:recover}. */
 @Tag("RT-5")
+@Tag("ci")
 class RecoveryTest {
   private RestorableCluster cluster;
   private SwapServer server;

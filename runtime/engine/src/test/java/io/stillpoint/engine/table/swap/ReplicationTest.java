@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the replication of dirty keys to a swap target. */
 @Tag("RT-5")
+@Tag("ci")
 class ReplicationTest {
   private static final int ITEMS = 60;
   private static final int ITEM_BYTES = 300_000;

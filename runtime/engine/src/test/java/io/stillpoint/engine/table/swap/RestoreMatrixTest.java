@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("RT-5")
 @Tag("restores")
+@Tag("ci")
 class RestoreMatrixTest {
   private static final List<List<String>> DATABASES =
       List.of(List.of("left"), List.of("right"), List.of("local"), List.of("local", "left"));

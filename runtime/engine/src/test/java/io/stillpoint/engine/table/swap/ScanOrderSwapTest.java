@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests copying, verification and Scan pagination with equal and different scan orders. */
 @Tag("RT-5")
+@Tag("ci")
 class ScanOrderSwapTest {
   private static final Comparator<EntryKey> TOKEN_ORDER =
       Comparator.comparingInt((EntryKey key) -> EntryHeader.segmentHash(key.partition()))

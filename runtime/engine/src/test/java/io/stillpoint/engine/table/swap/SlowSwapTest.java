@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that swaps, backfills and TTL deletions complete on backends that take small batches. */
+@Tag("ci")
 class SlowSwapTest {
   private static final int ITEMS = 40;
   private static final int CAPACITY = 10;

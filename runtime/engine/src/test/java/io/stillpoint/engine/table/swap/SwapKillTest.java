@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("RT-5")
 @Tag("kills")
+@Tag("ci")
 class SwapKillTest {
   private static final boolean ALL = Integer.getInteger("stillpoint.rounds", 1) > 1;
   private static final Pattern NUMBER = Pattern.compile("'v':\\{'S':'(\\d+)'}");

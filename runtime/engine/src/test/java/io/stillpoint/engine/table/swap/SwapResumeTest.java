@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has a snapshot service.
  */
 @Tag("RT-5")
+@Tag("ci")
 class SwapResumeTest {
   private final AtomicLong loaded = new AtomicLong();
   private final Map<String, TestBackend> instances = new HashMap<>();

@@ -72,6 +72,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests swaps between two SQLite files, checking operator status, client results and stored data.
  */
 @Tag("RT-5")
+@Tag("ci")
 class SwapTest {
 
   @TempDir Path folder;

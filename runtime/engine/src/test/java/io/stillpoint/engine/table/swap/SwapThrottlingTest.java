@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * paused, the target delays each load until many more writes have been acknowledged.
  */
 @Tag("RT-5")
+@Tag("ci")
 class SwapThrottlingTest {
   private static final int WRITERS = 4;
   private static final int KEYS = 1_000;

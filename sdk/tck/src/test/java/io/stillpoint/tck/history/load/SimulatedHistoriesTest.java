@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("DDB-11")
 @Tag("DDB-12")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("ci")
 class SimulatedHistoriesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int ROUNDS = 30 * Integer.getInteger("stillpoint.rounds", 1);
