@@ -3,6 +3,7 @@ package io.stillpoint.console.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -50,9 +51,9 @@ final class WebExchange {
   private int maxBodyBytes = MAX_ANONYMOUS_BODY_BYTES;
   private long contentLength;
 
-  /** Null until the head has arrived. */
-  private HttpRequest head;
-
+  // The defaults serve for the response to a request whose head is malformed.
+  private HttpMethod method = HttpMethod.GET;
+  private HttpHeaders requestHeaders = EmptyHttpHeaders.INSTANCE;
   private String path = "";
 
   private int status = 204;
@@ -70,14 +71,15 @@ final class WebExchange {
    * @throws HttpException if the listener does not serve such a request
    */
   void setHead(HttpRequest request) {
-    head = request;
+    method = request.method();
+    requestHeaders = request.headers();
     if (request.protocolVersion().majorVersion() != 1
-        || request.headers().getAll(HttpHeaderNames.HOST).size() > 1
+        || requestHeaders.getAll(HttpHeaderNames.HOST).size() > 1
         // URI would take the first segment of such a path for a host.
         || request.uri().startsWith("//")) {
       throw HttpException.malformed();
     }
-    if (request.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)) {
+    if (requestHeaders.contains(HttpHeaderNames.TRANSFER_ENCODING)) {
       throw new HttpException(411, "A body needs a valid Content-Length.");
     }
     contentLength = HttpUtil.getContentLength(request, 0L);
@@ -101,7 +103,7 @@ final class WebExchange {
   }
 
   String method() {
-    return head.method().name();
+    return method.name();
   }
 
   String path() {
@@ -110,7 +112,7 @@ final class WebExchange {
 
   /** Returns a request header, or an empty string. Repeated headers are joined by commas. */
   String header(String name) {
-    return String.join(",", head.headers().getAll(name));
+    return String.join(",", requestHeaders.getAll(name));
   }
 
   /** Returns the bearer token (RFC 6750), or an empty string. */
@@ -183,7 +185,7 @@ final class WebExchange {
   }
 
   FullHttpResponse response() {
-    boolean withoutBody = head != null && head.method().equals(HttpMethod.HEAD);
+    boolean withoutBody = method.equals(HttpMethod.HEAD);
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,
