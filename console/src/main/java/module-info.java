@@ -1,4 +1,5 @@
 /** Shell commands, the web console, metrics and health checks. */
+@org.jspecify.annotations.NullMarked
 module io.stillpoint.console {
   requires com.fasterxml.jackson.databind;
   requires com.fasterxml.jackson.datatype.jdk8;

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.stillpoint.listener.Client;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.net.Evictions;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -74,7 +75,7 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
       }
     } catch (HttpException e) {
       stopReceiving();
-      exchange.sendError(e.status(), e.getMessage());
+      exchange.sendError(e.status(), Failures.message(e));
       respond();
     }
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.console.web;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -42,7 +44,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final ServiceRegistration<HealthCheck> registration;
   private final ConfigurationStatus status;
-  private volatile AdminServer server;
+  private volatile @Nullable AdminServer server;
 
   /** Why the latest configuration was rejected, or empty. */
   private volatile String problem = "";
@@ -92,7 +94,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       problem = "";
       status.accepted(unknown);
     } catch (IOException | IllegalArgumentException e) {
-      problem = e.getMessage();
+      problem = Failures.message(e);
       status.rejected(problem);
       LOG.error(
           "Rejected the admin listener's settings (etc/{}.cfg): {}", AdminSettings.PID, problem);

@@ -12,6 +12,7 @@ import io.stillpoint.listener.Admission;
 import io.stillpoint.listener.ConnectionLimiter;
 import io.stillpoint.listener.EventLoops;
 import io.stillpoint.listener.RequestDecoder;
+import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.net.Evictions;
 import io.stillpoint.support.net.ListenerStatus;
@@ -155,7 +156,7 @@ final class AdminServer implements AutoCloseable {
     try {
       handler.handle(exchange);
     } catch (HttpException e) {
-      exchange.sendError(e.status(), e.getMessage());
+      exchange.sendError(e.status(), Failures.message(e));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

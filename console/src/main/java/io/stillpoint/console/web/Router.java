@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -67,16 +68,16 @@ final class Router implements AdminServer.Handler {
     } catch (HttpException e) {
       if (e.status() == 401 || e.status() == 403) {
         String error = e.status() == 401 ? "Unauthorized" : "Forbidden";
-        auditRefusal(exchange, Result.DENIED, error, e.getMessage());
+        auditRefusal(exchange, Result.DENIED, error, Failures.message(e));
       } else {
-        auditInvalidAction(exchange, e.getMessage());
+        auditInvalidAction(exchange, Failures.message(e));
       }
-      exchange.sendError(e.status(), e.getMessage());
+      exchange.sendError(e.status(), Failures.message(e));
     } catch (AdminException | CommandException e) {
       if (e instanceof CommandException command && command.status() == CommandException.USAGE) {
-        auditInvalidAction(exchange, e.getMessage().lines().findFirst().orElse(""));
+        auditInvalidAction(exchange, Failures.message(e).lines().findFirst().orElse(""));
       }
-      exchange.sendError(exchange.method().equals("POST") ? 409 : 503, e.getMessage());
+      exchange.sendError(exchange.method().equals("POST") ? 409 : 503, Failures.message(e));
     } catch (RuntimeException | LinkageError e) {
       LOG.error("The admin request for {} failed", exchange.path(), e);
       exchange.sendError(500, "The request failed. See log/stillpoint.log.");
