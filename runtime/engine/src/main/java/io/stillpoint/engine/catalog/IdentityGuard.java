@@ -11,6 +11,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -75,7 +76,7 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Override
   public Optional<String> verify(
-      String instance, String location, StorageEngine storage, CoordinationStore store) {
+      String instance, String location, StorageEngine storage, @Nullable CoordinationStore store) {
     try {
       return registry
           .identities()
