@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.plugins.BundleState;
-import io.stillpoint.plugins.PluginSummary;
-import io.stillpoint.plugins.TrustMode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,13 +46,6 @@ class JarVerifierTest {
         entries.put("io/stillpoint/plugins/jar/" + file.getFileName(), Files.readAllBytes(file));
       }
     }
-    for (Class<?> type :
-        List.of(
-            PluginSummary.class, PluginSummary.Signer.class, BundleState.class, TrustMode.class)) {
-      try (InputStream in = type.getResourceAsStream("/" + entryOf(type))) {
-        entries.put(entryOf(type), in.readAllBytes());
-      }
-    }
     entries.put(
         LIBRARY, zip(Map.of("driver/A.class", classFor(8), "driver/B.class", classFor(99))));
   }
@@ -67,7 +57,8 @@ class JarVerifierTest {
         Manifest-Version: 1.0
         Bundle-SymbolicName: com.example
         Provide-Capability: stillpoint.backend
-        Import-Package: org.osgi.framework,javax.xml.stream,javax.security.auth.x500
+        Import-Package: org.osgi.framework,javax.xml.stream,javax.security.auth.x500,
+         io.stillpoint.plugins,io.stillpoint.support.config
         Bundle-ClassPath: .,lib/driver.jar
         %s
         """
