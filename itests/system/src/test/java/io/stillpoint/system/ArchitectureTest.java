@@ -148,6 +148,7 @@ class ArchitectureTest {
     "console, api support listener engine.admin backup.admin migration.admin plugins",
     "aws, api support backup.store migration.client",
     "junit, junit",
+    "fixtures, api support",
     "launcher, support plugins"
   })
   void moduleUsesOnlyItsDeclaredDependencies(String module, String allowed) {

@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.admin.TableVerifier.Scope;
 import io.stillpoint.backup.admin.TableVerifier.Summary;
 import io.stillpoint.backup.monitor.VerificationAdmin;
 import io.stillpoint.engine.admin.Metric;
@@ -215,7 +216,7 @@ abstract class VerifyFixture extends BackupFixture {
   /** Verifies the table, and returns the sorted findings. */
   List<String> verify(boolean archive, boolean repair) {
     return finish(admin().start(ACCOUNT, TABLE, archive, repair, 0)).stream()
-        .filter(last -> archive || last.scope().equals("table"))
+        .filter(last -> archive || last.scope() == Scope.TABLE)
         .flatMap(last -> last.findings().stream())
         .sorted()
         .toList();
