@@ -1,6 +1,5 @@
 package io.stillpoint.engine.server;
 
-
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.catalog.ServerDetails;
