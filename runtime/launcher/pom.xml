@@ -524,6 +524,12 @@
                   <artifactId>slf4j-nop</artifactId>
                   <outputDirectory>${distribution}/lib/kit</outputDirectory>
                 </artifactItem>
+                <!-- The kit compiles mutants of backend sources, which use these annotations. -->
+                <artifactItem>
+                  <groupId>org.jspecify</groupId>
+                  <artifactId>jspecify</artifactId>
+                  <outputDirectory>${distribution}/lib/kit</outputDirectory>
+                </artifactItem>
                 <artifactItem>
                   <groupId>${project.groupId}</groupId>
                   <artifactId>${project.artifactId}</artifactId>

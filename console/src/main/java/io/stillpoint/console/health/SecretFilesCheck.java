@@ -25,7 +25,6 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(property = {"hc.name=secret files", "hc.tags=" + HealthMonitor.LOGGED})
 public final class SecretFilesCheck implements HealthCheck {
-  /** The key under which a configuration has the URI of its file. */
   private final ConfigurationAdmin admin;
 
   @Activate

@@ -70,7 +70,8 @@ class ArchitectureTest {
           "backend.OptionalBundle dynamodb.auth.KeyRecovery",
           // Tables.
           "catalog.LocatedTable catalog.TableRegistration catalog.TableInfo catalog.TableHandle",
-          "catalog.TableErrors dynamodb.table.TableOperations backend.settings.Placement",
+          "catalog.TableErrors catalog.UpdateRule dynamodb.table.TableOperations",
+          "backend.settings.Placement",
           // Bulk data, and the rules for items and derived entries.
           "job.transfer snapshot item.write.WriteContributors catalog.index.ExpiryIndex",
           "item.write.ItemAction item.write.PutAction item.write.Precondition",

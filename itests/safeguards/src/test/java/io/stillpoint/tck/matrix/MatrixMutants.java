@@ -89,7 +89,7 @@ public final class MatrixMutants {
             .edit(
                 "storage/SqliteStorage.java",
                 "if (stale != null) {\n      return TableOperations.Result.rejected(stale.exception());",
-                "if (row == null) {\n      return TableOperations.Result.rejected(stale.exception());")
+                "if (catalog.current(planned.table()) == null) {\n      return TableOperations.Result.rejected(stale.exception());")
             .edit(
                 "storage/TableOperations.java",
                 "row.table().altered(expected,",

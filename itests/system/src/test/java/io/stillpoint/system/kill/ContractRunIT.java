@@ -56,6 +56,11 @@ class ContractRunIT {
       assertTrue(output.contains("PASS COORD-2/normal/PostgreSQL"), output);
       assertTrue(output.contains("2 of 3 scenarios passed, 1 skipped"), output);
       assertEquals(4, Files.readAllLines(result.resolve("matrix.tsv")).size());
+      // A control compiles a mutant of the backend, with only the shipped jars at hand.
+      output =
+          execExpecting(
+              0, data, "contract:run " + result + "-control --rows COORD-1/blind-control");
+      assertTrue(output.contains("PASS COORD-1/blind-control/SQLite"), output);
       output = execExpecting(1, data, "contract:run " + result);
       assertTrue(output.contains("already exists. Specify a new folder."), output);
       output = execExpecting(1, data, "contract:run " + result + "2 local");

@@ -118,6 +118,7 @@ public final class BackupAdmin implements Backups {
     ItemSource reader = service.open(backup.info());
     try {
       while (!reader.prepare(TableData.defaultDeadline())) {
+        job.heartbeat();
         report.accept(new Work(0, backup.info().items()));
       }
     } finally {

@@ -65,6 +65,11 @@ public final class LocalJob {
     bytes = itemBytes;
   }
 
+  /** Records that the job has advanced in a way that the amount done does not show. */
+  public synchronized void heartbeat() {
+    changedNanos = clock.nanoTime();
+  }
+
   /** Returns whether an operator has asked the job to stop. */
   public synchronized boolean isCanceled() {
     return cancelRequested;

@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the items of a snapshot to a file as JSON lines. The data goes to a temporary file, which
@@ -40,9 +41,7 @@ public final class ItemExport {
   private static final Duration MAX_SLEEP = Duration.ofMillis(100);
 
   private final OpenSnapshot snapshot;
-
-  private final Path file;
-
+  private final @Nullable Path file;
   private final Throttle throttle;
   private final LongPredicate progress;
   private long bytes;
@@ -55,7 +54,8 @@ public final class ItemExport {
    * @param throttle limits the items per second
    * @param progress receives the bytes written about once a second; returns false to cancel
    */
-  public ItemExport(OpenSnapshot snapshot, Path file, Throttle throttle, LongPredicate progress) {
+  public ItemExport(
+      OpenSnapshot snapshot, @Nullable Path file, Throttle throttle, LongPredicate progress) {
     this.snapshot = snapshot;
     this.file = file;
     this.throttle = throttle;

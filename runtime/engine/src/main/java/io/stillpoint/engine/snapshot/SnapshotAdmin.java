@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -186,7 +187,7 @@ public final class SnapshotAdmin implements Snapshots {
     } catch (IllegalArgumentException e) {
       throw new AdminException("Table " + table + " contains a malformed item: " + e.getMessage());
     } catch (FileAlreadyExistsException e) {
-      throw alreadyExists(file);
+      throw alreadyExists(Objects.requireNonNull(file));
     } catch (IOException e) {
       throw new AdminException(file + " cannot be written: " + e);
     } finally {

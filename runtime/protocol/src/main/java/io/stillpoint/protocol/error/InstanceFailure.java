@@ -23,19 +23,27 @@ public final class InstanceFailure extends Exception {
   }
 
   /**
-   * Returns an exception with the same type and message that also carries the instance. Returns
-   * {@code failure} itself if it concerns the request or a table rather than the instance.
+   * Returns an exception of the same type that carries the instance. The message of a transient
+   * failure then names it too, for operators. Returns {@code failure} itself if it concerns the
+   * request or a table rather than the instance.
    */
   public static StorageException attribute(String instance, StorageException failure) {
     String message = Throwables.message(failure);
     if (failure instanceof TransientException) {
-      return new TransientException(message, new InstanceFailure(instance, failure));
+      return new TransientException(
+          withName(instance, message), new InstanceFailure(instance, failure));
     } else if (failure instanceof OutcomeUnknownException) {
       return new OutcomeUnknownException(message, new InstanceFailure(instance, failure));
     } else if (failure instanceof InternalException) {
       return new InternalException(message, new InstanceFailure(instance, failure));
     }
     return failure;
+  }
+
+  /** Most backends name their instance themselves, and an operator need not read it twice. */
+  private static String withName(String instance, String message) {
+    String quoted = "'" + instance + "'";
+    return message.contains(quoted) ? message : "Instance " + quoted + ": " + message;
   }
 
   /** Returns the instance to which a failure or one of its causes was attributed. */

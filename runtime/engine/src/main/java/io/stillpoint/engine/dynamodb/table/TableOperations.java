@@ -14,6 +14,7 @@ import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
@@ -109,7 +110,7 @@ public final class TableOperations {
   }
 
   /** Sets the rule that {@link #alter} applies to the requests of an API operation. */
-  public void defineUpdate(String operation, TableLifecycle.UpdateRule rule) {
+  public void defineUpdate(String operation, UpdateRule rule) {
     control.lifecycle().defineUpdate(operation, rule);
   }
 

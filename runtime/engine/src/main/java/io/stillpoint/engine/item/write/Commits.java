@@ -48,7 +48,7 @@ public final class Commits {
   }
 
   /** Converts a stale or transient outcome of a commit on an instance to an exception. */
-  static StorageException notApplied(String instance, CommitOutcome outcome) {
+  public static StorageException notApplied(String instance, CommitOutcome outcome) {
     return outcome instanceof CommitOutcome.Stale stale
         ? failure(stale)
         : InstanceFailure.attribute(

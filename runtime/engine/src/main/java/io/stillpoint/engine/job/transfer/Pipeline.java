@@ -78,7 +78,8 @@ public final class Pipeline {
     List<Lane<P>> lanes = new ArrayList<>();
     ranges.forEach(range -> lanes.add(new Lane<>(range)));
     List<Lane<P>> workers = new ArrayList<>(lanes);
-    // A backend that has just failed gets no extra load.
+    // A lane that is listed twice gets a second thread, so that two of its batches can overlap.
+    // A backend that has just failed gets no such extra load.
     if (!sink.sizer().isRecovering()) {
       lanes.stream().filter(lane -> lane.overlap != Overlap.NONE).forEach(workers::add);
     }
@@ -96,7 +97,8 @@ public final class Pipeline {
   }
 
   private boolean mayBeginBatch() {
-    return !begun.getAndSet(true) || (!until.hasPassed() && entriesRead.get() < maxEntries);
+    boolean isFirst = !begun.getAndSet(true);
+    return isFirst || (!until.hasPassed() && entriesRead.get() < maxEntries);
   }
 
   private void write(Batch<?> batch) {

@@ -251,10 +251,9 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
               .filter(i -> !mismatch.failed().containsKey(i))
               .mapToObj(changes::get)
               .toList());
-    } else if (outcome instanceof CommitOutcome.Stale stale) {
-      throw Commits.failure(stale);
-    } else if (outcome instanceof CommitOutcome.Transient failure) {
-      throw new TransientException(failure.reason());
+    } else if (outcome instanceof CommitOutcome.Stale
+        || outcome instanceof CommitOutcome.Transient) {
+      throw Commits.notApplied(copy.instance(), outcome);
     } else if (outcome instanceof CommitOutcome.Unknown unknown) {
       throw new OutcomeUnknownException(unknown.reason());
     }

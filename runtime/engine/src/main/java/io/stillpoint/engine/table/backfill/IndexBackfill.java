@@ -2,7 +2,6 @@ package io.stillpoint.engine.table.backfill;
 
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -309,8 +308,8 @@ final class IndexBackfill {
         remaining = currentItems(planned, mismatch);
       } else if (outcome instanceof CommitOutcome.Stale) {
         return false;
-      } else if (outcome instanceof CommitOutcome.Transient failure) {
-        throw new TransientException(failure.reason());
+      } else if (outcome instanceof CommitOutcome.Transient) {
+        throw Commits.notApplied(instance, outcome);
       } else if (outcome instanceof CommitOutcome.Unknown unknown) {
         // A late commit is harmless: it is conditional on the write IDs and the revision.
         throw new OutcomeUnknownException(unknown.reason());

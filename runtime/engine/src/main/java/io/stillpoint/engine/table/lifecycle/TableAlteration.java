@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -42,7 +43,7 @@ final class TableAlteration {
   private final NameRegistry registry;
   private final TableDirectory tables;
   private final IntentTracker intents;
-  private final Map<String, TableLifecycle.UpdateRule> rules = new ConcurrentHashMap<>();
+  private final Map<String, UpdateRule> rules = new ConcurrentHashMap<>();
 
   TableAlteration(
       BackendDirectory backends,
@@ -55,7 +56,7 @@ final class TableAlteration {
     this.intents = intents;
   }
 
-  void define(String operation, TableLifecycle.UpdateRule rule) {
+  void define(String operation, UpdateRule rule) {
     rules.put(operation, rule);
   }
 
@@ -116,7 +117,7 @@ final class TableAlteration {
     } else if (table.definition().isMigrating()) {
       throw TableErrors.inMigration(table.name());
     }
-    TableLifecycle.UpdateRule rule = rules.get(operation);
+    UpdateRule rule = rules.get(operation);
     if (rule == null) {
       throw new TransientException("This server does not offer " + operation + " yet.");
     }

@@ -11,12 +11,12 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.engine.changelog.DeletedStreams;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.model.TableChange;
 import io.stillpoint.support.hook.StepListener;
 import java.time.Duration;
@@ -50,18 +50,6 @@ public final class TableLifecycle {
     BACKEND,
     REGISTRY,
     COMPLETE
-  }
-
-  /** Computes the effect of one API operation on a table's definition. */
-  @FunctionalInterface
-  public interface UpdateRule {
-    /**
-     * Returns the next definition. Has no side effects, and may run again, even on another server.
-     *
-     * @param table the table in any status
-     * @throws ServiceException if the request is invalid for the table
-     */
-    TableDefinition apply(TableInfo table, Json.Obj request);
   }
 
   private static final Duration INTENT_TIMEOUT = Duration.ofSeconds(5);
