@@ -28,6 +28,7 @@ import io.stillpoint.tck.history.Key;
 import io.stillpoint.tck.history.Mutation;
 import io.stillpoint.tck.history.Operation;
 import io.stillpoint.tck.history.Outcome;
+import io.stillpoint.tck.history.Values;
 import io.stillpoint.tck.history.check.Finding;
 import io.stillpoint.tck.history.check.HistoryChecker;
 import io.stillpoint.tck.history.check.Report;
@@ -174,7 +175,7 @@ public abstract class LinearizabilityContract extends ContractTest {
     Condition condition =
         change.expectation().equals(Expectation.any()) ? Condition.ALWAYS : Condition.ABSENT;
     if (change.expectation() instanceof Expectation.WrittenBy written) {
-      condition = Condition.equal("v", version(written.writeId()));
+      condition = Condition.equal("v", Values.s(version(written.writeId())));
     }
     return new Operation.Write(
         name(change.table(), change.key()), mutation, condition, Operation.Returns.NONE);
