@@ -5,6 +5,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
@@ -30,7 +31,7 @@ abstract class JobCommand extends ShellCommand {
   /** Describes the result of the completed job. */
   String describe(Backups backups, JobSummary job) {
     return "Table '%s' is ACTIVE: %s.\n%s"
-        .formatted(job.table(), JobList.formatProgress(job), job.problem())
+        .formatted(job.table(), JobDisplay.formatProgress(job), job.problem())
         .strip();
   }
 
@@ -44,7 +45,7 @@ abstract class JobCommand extends ShellCommand {
     String id = start();
     JobSummary job = follow(id);
     if (job.finished() && job.stage() != Stage.COMPLETED) {
-      throw CommandException.failed(JobWait.notCompleted(job));
+      throw CommandException.failed(JobDisplay.notCompleted(job));
     }
     return job.finished()
         ? render(job)
@@ -53,6 +54,7 @@ abstract class JobCommand extends ShellCommand {
 
   /** Shows the progress of a job until it ends, unless the user does not wait. */
   final JobSummary follow(String id) {
-    return require(jobService).await(id, running -> !noWait && JobWait.showProgress(running));
+    Jobs jobs = require(jobService);
+    return noWait ? jobs.await(id, running -> false) : JobDisplay.follow(jobs, id);
   }
 }

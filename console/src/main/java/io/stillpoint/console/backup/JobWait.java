@@ -4,11 +4,9 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
-import io.stillpoint.console.command.ProgressBar;
-import io.stillpoint.console.command.ProgressBar.Unit;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.output.Formats;
+import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
@@ -39,29 +37,13 @@ public final class JobWait extends ReadOnlyCommand {
 
   @Override
   protected String execute() {
-    JobSummary job = require(jobService).await(id, JobWait::showProgress);
-    String text = output.render(job, last -> JobList.format(List.of(last)));
+    JobSummary job = JobDisplay.follow(require(jobService), id);
+    String text = output.render(job, last -> JobDisplay.formatTable(List.of(last)));
     return switch (job.stage()) {
       case COMPLETED, CONTINUOUS -> text;
       case FAILED, CANCELED, HALTED ->
-          throw CommandException.failedWithOutput(text, notCompleted(job));
+          throw CommandException.failedWithOutput(text, JobDisplay.notCompleted(job));
       case QUEUED, RUNNING -> throw CommandException.failed("Stopped waiting; see job:list.");
     };
-  }
-
-  /** Shows the progress of a job. Returns false if the shell has closed. */
-  static boolean showProgress(JobSummary job) {
-    String activity = job.table() + " " + job.kind() + ", " + Formats.words(job.state().name());
-    return ProgressBar.show(
-        activity, job.progress(), Unit.ITEMS, ProgressBar.sizeNote(job.bytes()) + job.problem());
-  }
-
-  /** Says why a job did not complete. */
-  static String notCompleted(JobSummary job) {
-    String reason =
-        job.problem().isEmpty()
-            ? "It is " + Formats.words(job.state().name()) + "."
-            : job.problem();
-    return "The " + job.kind() + " of '" + job.table() + "' did not complete: " + reason;
   }
 }
