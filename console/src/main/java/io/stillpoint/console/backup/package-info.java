@@ -1,2 +1,2 @@
-/** Shell commands for backups, imports and their jobs. */
+/** Shell commands for backups, imports and table verification. */
 package io.stillpoint.console.backup;

@@ -1,4 +1,4 @@
-package io.stillpoint.console.backup;
+package io.stillpoint.console.job;
 
 import static io.stillpoint.console.command.Services.require;
 
@@ -6,7 +6,6 @@ import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;

@@ -1,11 +1,10 @@
-package io.stillpoint.console.backup;
+package io.stillpoint.console.job;
 
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.job.JobDisplay;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.Jobs;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.stillpoint.console.backup;
+package io.stillpoint.console.job;
 
 import static io.stillpoint.console.command.Services.require;
 
