@@ -17,11 +17,11 @@ final class Counters {
   private static final int WRITE_HALF_UNITS = 1;
   private static final int MICROS = 2;
 
-  /** The first of the totals for each {@link Throttle}. */
+  /** The first of the totals for each {@link ThrottleReason}. */
   private static final int THROTTLES = 3;
 
   /** The first of the request counts for each latency bucket. */
-  private static final int BUCKETS = THROTTLES + Throttle.values().length;
+  private static final int BUCKETS = THROTTLES + ThrottleReason.values().length;
 
   private static final int SIZE = BUCKETS + RequestStatistics.BUCKET_BOUNDS.size() + 1;
 
@@ -54,7 +54,7 @@ final class Counters {
     add(MICROS, nanos / 1000);
   }
 
-  void addThrottle(Throttle reason) {
+  void addThrottle(ThrottleReason reason) {
     add(positionOf(reason), 1);
   }
 
@@ -71,7 +71,7 @@ final class Counters {
     }
   }
 
-  private static int positionOf(Throttle reason) {
+  private static int positionOf(ThrottleReason reason) {
     return switch (reason) {
       case CAPACITY -> THROTTLES;
       case ACCOUNT -> THROTTLES + 1;
@@ -133,7 +133,7 @@ final class Counters {
             "Consumed write capacity",
             labels,
             now[WRITE_HALF_UNITS] / 2.0));
-    for (Throttle reason : Throttle.values()) {
+    for (ThrottleReason reason : ThrottleReason.values()) {
       Map<String, String> withReason = new HashMap<>(labels);
       withReason.put("reason", reason.label());
       metrics.add(

@@ -62,12 +62,12 @@ public final class UsageTracker implements Usage {
       int bucket,
       long nanos) {
     String account = caller.account();
-    Throttle throttle = Throttle.of(error);
+    ThrottleReason throttle = ThrottleReason.of(error);
     if (caller.grant() != null) {
       count(accessKeys.get(account, caller.grant().keyName()), throttle, bucket, nanos);
     }
     // For tables and accounts, addThrottle has already counted the refusals for lack of capacity.
-    Throttle uncounted = throttle == Throttle.CAPACITY ? null : throttle;
+    ThrottleReason uncounted = throttle == ThrottleReason.CAPACITY ? null : throttle;
     count(countersOfAccount(account), uncounted, bucket, nanos);
     for (String table : distinctNames(named)) {
       // Clients choose the names, so only those of existing tables may create counters.
@@ -86,7 +86,7 @@ public final class UsageTracker implements Usage {
   }
 
   private static void count(
-      Counters counters, @Nullable Throttle throttle, int bucket, long nanos) {
+      Counters counters, @Nullable ThrottleReason throttle, int bucket, long nanos) {
     counters.addRequest(bucket, nanos);
     if (throttle != null) {
       counters.addThrottle(throttle);
@@ -101,8 +101,8 @@ public final class UsageTracker implements Usage {
 
   /** Counts a refusal for lack of capacity, which may concern only part of a request. */
   public void addThrottle(TableDefinition table) {
-    tables.get(table.account(), table.name()).addThrottle(Throttle.CAPACITY);
-    countersOfAccount(table.account()).addThrottle(Throttle.CAPACITY);
+    tables.get(table.account(), table.name()).addThrottle(ThrottleReason.CAPACITY);
+    countersOfAccount(table.account()).addThrottle(ThrottleReason.CAPACITY);
   }
 
   private Counters countersOfAccount(String account) {

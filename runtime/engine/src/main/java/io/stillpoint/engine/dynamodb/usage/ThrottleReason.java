@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Why a request was refused. */
-enum Throttle {
+enum ThrottleReason {
   /** A table or index has used up its capacity. */
   CAPACITY,
   /** The account has exceeded its request rate. */
@@ -15,7 +15,7 @@ enum Throttle {
   OVERLOAD;
 
   /** Returns the reason for an error, or null if there is no error or it is not a throttle. */
-  static @Nullable Throttle of(@Nullable ServiceException error) {
+  static @Nullable ThrottleReason of(@Nullable ServiceException error) {
     if (!(error instanceof ThrottledException)) {
       return null;
     }
