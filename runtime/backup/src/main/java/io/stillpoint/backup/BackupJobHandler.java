@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,7 @@ abstract class BackupJobHandler implements JobHandler {
   private static final int MAX_ATTEMPTS = 60;
 
   final BackupContext context;
-  private final ExecutorService helpers;
+  private final BooleanSupplier isServerStopping;
   private final Throttle throttle;
   private BackupJob job;
   private boolean started;
@@ -52,10 +53,15 @@ abstract class BackupJobHandler implements JobHandler {
   /** Counts the steps whose progress the job's record does not show. */
   private long unrecordedSteps;
 
-  /** Creates a handler. The helper pool is shut down before the server interrupts running steps. */
-  BackupJobHandler(BackupContext context, ExecutorService helpers, BackupJob job) {
+  /**
+   * Creates a handler.
+   *
+   * @param isServerStopping becomes true before the server interrupts running steps, whose failures
+   *     then do not count against the job
+   */
+  BackupJobHandler(BackupContext context, BooleanSupplier isServerStopping, BackupJob job) {
     this.context = context;
-    this.helpers = helpers;
+    this.isServerStopping = isServerStopping;
     this.job = job;
     throttle = new Throttle(context.host().clock());
   }
@@ -171,7 +177,7 @@ abstract class BackupJobHandler implements JobHandler {
   }
 
   private Step handleFailure(Throwable failure, boolean stopping) {
-    if (helpers.isShutdown()) {
+    if (isServerStopping.getAsBoolean()) {
       throw new TransientException("The server is stopping.", failure);
     }
     String cause = Throwables.message(failure);
@@ -282,9 +288,5 @@ abstract class BackupJobHandler implements JobHandler {
 
   final JobStatus status() {
     return job.status();
-  }
-
-  final Executor helpers() {
-    return helpers;
   }
 }

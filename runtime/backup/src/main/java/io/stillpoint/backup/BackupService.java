@@ -80,14 +80,14 @@ public final class BackupService implements AutoCloseable {
   /** Wakes the requests that wait for their jobs to start, by job ID. */
   private final Map<String, CountDownLatch> starting = new ConcurrentHashMap<>();
 
-  /** Compresses blocks. Each job limits its own tasks. */
-  private final ExecutorService helpers =
-      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-helper"));
+  /** Compresses the blocks of backups and exports. Each job limits its own tasks. */
+  private final ExecutorService compressors =
+      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-backup-compressor"));
 
   private final JobRunner runner;
   private final BackupMaintenance maintenance;
   private final Consumer<String> listener;
-  private volatile boolean closed;
+  private volatile boolean stopping;
 
   @Activate
   public BackupService(
@@ -138,11 +138,15 @@ public final class BackupService implements AutoCloseable {
     return switch (job.kind()) {
       case BACKUP, EXPORT ->
           new WriteHandler(
-              context, helpers, job, sources, queued.generation(), () -> onStarted(job));
-      case RESTORE, IMPORT -> new LoadHandler(context, helpers, job, sources);
-      case DELETE -> new DeleteHandler(context, helpers, job);
-      case VERIFY -> new VerifyHandler(context, helpers, job, continuous, queued.progress());
+              context, this::isStopping, compressors, job, sources, queued.generation(), () -> onStarted(job));
+      case RESTORE, IMPORT -> new LoadHandler(context, this::isStopping, job, sources);
+      case DELETE -> new DeleteHandler(context, this::isStopping, job);
+      case VERIFY -> new VerifyHandler(context, this::isStopping, job, continuous, queued.progress());
     };
+  }
+
+  private boolean isStopping() {
+    return stopping;
   }
 
   private void onStarted(BackupJob job) {
@@ -341,7 +345,7 @@ public final class BackupService implements AutoCloseable {
    * @return whether it is complete; false once this service is closed
    */
   public boolean completeSystemBackup(LocatedTable sealed, Deadline deadline) {
-    return !closed && new SystemBackup(context, this).complete(sealed, deadline);
+    return !stopping && new SystemBackup(context, this).complete(sealed, deadline);
   }
 
   /**
@@ -402,11 +406,11 @@ public final class BackupService implements AutoCloseable {
   @Override
   public void close() {
     context.host().removeInstanceListener(listener);
-    closed = true;
+    stopping = true;
     maintenance.close();
     continuous.close();
     storeCalls.close();
-    helpers.shutdown();
+    compressors.shutdown();
     runner.close();
   }
 

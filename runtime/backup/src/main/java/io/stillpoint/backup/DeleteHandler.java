@@ -6,11 +6,12 @@ import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.job.JobHandler.Step;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 
 /** Deletes a backup. The manifest goes first, so that the remains never look complete. */
 final class DeleteHandler extends BackupJobHandler {
-  DeleteHandler(BackupContext context, ExecutorService helpers, BackupJob job) {
-    super(context, helpers, job);
+  DeleteHandler(BackupContext context, BooleanSupplier isServerStopping, BackupJob job) {
+    super(context, isServerStopping, job);
   }
 
   @Override

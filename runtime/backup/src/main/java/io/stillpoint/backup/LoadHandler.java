@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +56,8 @@ final class LoadHandler extends BackupJobHandler {
 
   private String warning = "";
 
-  LoadHandler(BackupContext context, ExecutorService helpers, BackupJob job, ItemSources sources) {
-    super(context, helpers, job);
+  LoadHandler(BackupContext context, BooleanSupplier isServerStopping, BackupJob job, ItemSources sources) {
+    super(context, isServerStopping, job);
     this.sources = sources;
     claim =
         context

@@ -27,6 +27,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,11 +61,11 @@ final class VerifyHandler extends BackupJobHandler {
 
   VerifyHandler(
       BackupContext context,
-      ExecutorService helpers,
+      BooleanSupplier isServerStopping,
       BackupJob job,
       ContinuousBackups archives,
       Bytes checkpoint) {
-    super(context, helpers, job);
+    super(context, isServerStopping, job);
     this.archives = archives;
     claim =
         context

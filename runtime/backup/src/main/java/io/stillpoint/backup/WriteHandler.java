@@ -37,7 +37,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * beginning.
  */
 final class WriteHandler extends BackupJobHandler {
+  private final Executor compressors;
   private final ItemSources sources;
   private final JobBudget.Claim claim;
   private final BackupFolder folder;
@@ -62,12 +65,14 @@ final class WriteHandler extends BackupJobHandler {
 
   WriteHandler(
       BackupContext context,
-      ExecutorService helpers,
+      BooleanSupplier isServerStopping,
+      Executor compressors,
       BackupJob job,
       ItemSources sources,
       long generation,
       Runnable onStarted) {
-    super(context, helpers, job);
+    super(context, isServerStopping, job);
+    this.compressors = compressors;
     this.onStarted = onStarted;
     this.sources = sources;
     claim =
@@ -147,7 +152,7 @@ final class WriteHandler extends BackupJobHandler {
       SavedState.requireKeys(store);
     }
     return new DataFileWriter(
-        store, job().requireFolder(), attempt, context.stores().settings().gzipLevel(), helpers());
+        store, job().requireFolder(), attempt, context.stores().settings().gzipLevel(), compressors);
   }
 
   /** Opens the table and returns its estimated item count. */
