@@ -67,7 +67,7 @@ class ArchitectureTest {
       List.of(
           // Plugging in: API operations, the operator's services, stored records and time.
           "feature admin request codec time dynamodb.Operation dynamodb.Call",
-          "backend.OptionalBundle dynamodb.auth.KeyRecovery",
+          "dynamodb.FeatureErrors backend.OptionalBundle dynamodb.auth.KeyRecovery",
           // Tables.
           "catalog.LocatedTable catalog.TableRegistration catalog.TableInfo catalog.TableHandle",
           "catalog.TableErrors catalog.UpdateRule dynamodb.table.TableOperations",

@@ -10,6 +10,7 @@ import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.Throttle;
+import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobHandler.Step;
@@ -189,7 +190,7 @@ abstract class BackupJobHandler implements JobHandler {
     }
     Problem reason =
         Problem.ofFailure(
-            failure instanceof BackupException backup ? BackupService.toError(backup) : failure,
+            failure instanceof BackupException backup ? FeatureErrors.toError(backup) : failure,
             cause);
     if (isRetryable(failure) && status().attempts() < MAX_ATTEMPTS) {
       if (!stopping) {

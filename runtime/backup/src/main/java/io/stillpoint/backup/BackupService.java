@@ -413,10 +413,4 @@ public final class BackupService implements AutoCloseable {
     compressors.shutdown();
     runner.close();
   }
-
-  /** Converts a failure to an API error, keeping its messages for operators and clients apart. */
-  public static ServiceException toError(BackupException failure) {
-    ErrorType type = failure.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION;
-    return new ServiceException(type, Throwables.message(failure), failure.clientMessage());
-  }
 }

@@ -10,6 +10,7 @@ import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Call;
+import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.request.Caller;
@@ -158,7 +159,7 @@ final class ContinuousBackupOperations {
               + table.name()
               + "' was not deleted, because its latest writes cannot be archived."
               + " Try again, or disable point-in-time recovery to delete it without them. "
-              + ClientMessages.of(BackupService.toError(e)));
+              + ClientMessages.of(FeatureErrors.toError(e)));
     }
   }
 

@@ -10,6 +10,7 @@ import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Response;
@@ -43,8 +44,7 @@ final class ErrorResponses {
       return service;
     }
     if (failure instanceof FeatureException feature) {
-      ErrorType type = feature.isRetryable() ? ErrorType.SERVICE_UNAVAILABLE : ErrorType.VALIDATION;
-      return new ServiceException(type, Throwables.message(feature), feature.clientMessage());
+      return FeatureErrors.toError(feature);
     }
     if (failure instanceof StorageException storage) {
       return translateStorage(request, storage);
