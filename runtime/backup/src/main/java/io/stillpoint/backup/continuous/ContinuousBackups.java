@@ -72,9 +72,9 @@ public final class ContinuousBackups implements AutoCloseable {
    * @param problem says which of these applies, or is empty
    */
   public record Stored(String folder, @Nullable RecoveryWindow window, String problem) {
-    /** Returns the archive's ID, which is the last part of its folder ROOT/ACCOUNT/TABLE/ID/. */
+    /** Returns the archive's ID, which is the last part of its folder. */
     public String id() {
-      return folder.split("/", -1)[3];
+      return SourceFolder.parse(folder).id();
     }
   }
 
@@ -177,7 +177,7 @@ public final class ContinuousBackups implements AutoCloseable {
     String problem;
     if (archives
         .timelineOf(window)
-        .filter(timelines.superseded(SavedState.supersededIn(List.of()))::contains)
+        .filter(timelines.superseded(Set.of())::contains)
         .isPresent()) {
       problem =
           "has not continued since its database was rolled back, so its end differs from the table";
@@ -220,7 +220,7 @@ public final class ContinuousBackups implements AutoCloseable {
         listing.damaged().stream()
             .map(each -> new Stored(each.folder(), null, Throwables.message(each.problem())));
     return Stream.concat(intact, damaged)
-        .sorted(Comparator.comparing(archive -> RestoreSource.tableOf(archive.folder())))
+        .sorted(Comparator.comparing(archive -> SourceFolder.parse(archive.folder()).qualifiedTable()))
         .toList();
   }
 

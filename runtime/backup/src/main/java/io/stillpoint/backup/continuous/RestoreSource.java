@@ -45,12 +45,6 @@ public sealed interface RestoreSource permits RestoreSource.Backup, Archive {
     return Optional.ofNullable(position()).map(Position::deployment);
   }
 
-  /** Returns ACCOUNT/TABLE for the folder of a backup or archive. */
-  static String tableOf(String folder) {
-    String[] parts = folder.split("/", -1);
-    return parts[1] + "/" + parts[2];
-  }
-
   /** A complete backup. */
   record Backup(String folder, BackupInfo info) implements RestoreSource {
     public Backup(BackupInfo info) {

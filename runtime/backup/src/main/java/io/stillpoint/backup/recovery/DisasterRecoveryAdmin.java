@@ -5,6 +5,7 @@ import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.continuous.RestoreSource;
+import io.stillpoint.backup.continuous.SourceFolder;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
@@ -68,7 +69,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   @Override
   public List<String> archivedTables() {
     return AdminErrors.translate("archive:list", service.continuous()::tableFolders).stream()
-        .map(RestoreSource::tableOf)
+        .map(folder -> SourceFolder.parse(folder).qualifiedTable())
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.backup.recovery;
 
+import io.stillpoint.backup.continuous.SourceFolder;
 import java.util.Comparator;
 
 /** A table name within an account. Several tables may have had it, one after another. */
@@ -7,10 +8,10 @@ record TableName(String account, String name) implements Comparable<TableName> {
   private static final Comparator<TableName> ORDER =
       Comparator.comparing(TableName::account).thenComparing(TableName::name);
 
-  /** Returns the name in the folder of a backup or archive, which is ROOT/ACCOUNT/TABLE/ID/. */
+  /** Returns the name in the folder of a backup or archive. */
   static TableName ofFolder(String folder) {
-    String[] parts = folder.split("/", -1);
-    return new TableName(parts[1], parts[2]);
+    SourceFolder parts = SourceFolder.parse(folder);
+    return new TableName(parts.account(), parts.table());
   }
 
   @Override
