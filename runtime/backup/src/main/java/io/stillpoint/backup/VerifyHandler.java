@@ -14,6 +14,7 @@ import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.verify.Check;
+import io.stillpoint.backup.verify.ScanPosition;
 import io.stillpoint.backup.verify.TableCheck;
 import io.stillpoint.backup.verify.Verification;
 import io.stillpoint.engine.backend.JobBudget;
@@ -42,21 +43,25 @@ final class VerifyHandler extends BackupJobHandler {
   private final Verifications results;
   private @Nullable Check check;
   private Verification result;
-  private String position = "";
+  private @Nullable ScanPosition position;
   private long scanOrderSince;
   private long steps;
 
-  /** The fields of the handler that another server needs to continue the job. */
-  record Progress(String position, long steps, long scanOrderSince, Verification result) {
-    static final RecordCodec<Progress> CODEC =
+  /**
+   * The fields of the handler that another server needs to continue the job.
+   *
+   * @param position null if the current check must start again
+   */
+  record ResumePoint(@Nullable ScanPosition position, long steps, long scanOrderSince, Verification result) {
+    static final RecordCodec<ResumePoint> CODEC =
         RecordCodec.json(
             "verification checkpoint",
             fields ->
-                new Progress(
-                    fields.required("position", TEXT, Progress::position),
-                    fields.required("steps", LONG, Progress::steps),
-                    fields.required("scanOrderSince", LONG, Progress::scanOrderSince),
-                    fields.required("result", objectOf(Verification.LAYOUT), Progress::result)));
+                new ResumePoint(
+                    fields.emptyIfNull("position", ScanPosition.FIELD, ResumePoint::position),
+                    fields.required("steps", LONG, ResumePoint::steps),
+                    fields.required("scanOrderSince", LONG, ResumePoint::scanOrderSince),
+                    fields.required("result", objectOf(Verification.LAYOUT), ResumePoint::result)));
   }
 
   VerifyHandler(
@@ -75,17 +80,17 @@ final class VerifyHandler extends BackupJobHandler {
     results = new Verifications(context.host());
     result = Verification.start(job.table().id(), false, context.now());
     if (!checkpoint.isEmpty()) {
-      Progress saved = Progress.CODEC.decode(checkpoint);
+      ResumePoint saved = ResumePoint.CODEC.decode(checkpoint);
       result = saved.result();
       position = saved.position();
       scanOrderSince = saved.scanOrderSince();
-      steps = position.isEmpty() ? 0 : saved.steps();
+      steps = position == null ? 0 : saved.steps();
     }
   }
 
   @Override
   Bytes position() {
-    return Progress.CODEC.encode(new Progress(position, steps, scanOrderSince, result));
+    return ResumePoint.CODEC.encode(new ResumePoint(position, steps, scanOrderSince, result));
   }
 
   @Override
@@ -115,7 +120,7 @@ final class VerifyHandler extends BackupJobHandler {
   private Check open(TableDefinition table, long total) {
     // A position is meaningless once a swap has changed the scan order.
     if (table.lineage().scanOrderSince() != scanOrderSince
-        || (check == null && position.isEmpty())) {
+        || (check == null && position == null)) {
       scanOrderSince = table.lineage().scanOrderSince();
       restart(result.archive());
     }
@@ -132,7 +137,7 @@ final class VerifyHandler extends BackupJobHandler {
 
   private void restart(boolean archive) {
     closeCheck();
-    position = "";
+    position = null;
     result = Verification.start(job().table().id(), archive, context.now());
   }
 

@@ -6,9 +6,11 @@ import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
+import io.stillpoint.backup.verify.ScanPosition;
 import io.stillpoint.backup.verify.Verification;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.SensitiveRecord;
@@ -33,8 +35,16 @@ class BackupJobGoldenTest {
   void verificationCheckpoint() {
     assertSameBytes(
         "verification-checkpoint.json",
-        new VerifyHandler.Progress("16/70000073", 4, 5, RESULT),
-        VerifyHandler.Progress.CODEC);
+        new VerifyHandler.ResumePoint(new ScanPosition(16, Golden.KEY), 4, 5, RESULT),
+        VerifyHandler.ResumePoint.CODEC);
+  }
+
+  @Test
+  void verificationCheckpointWithoutPosition() {
+    var point = new VerifyHandler.ResumePoint(null, 4, 5, RESULT);
+    Bytes stored = VerifyHandler.ResumePoint.CODEC.encode(point);
+    assertTrue(stored.utf8().startsWith("{\"position\":\"\","), stored.utf8());
+    assertEquals(point, VerifyHandler.ResumePoint.CODEC.decode(stored));
   }
 
   private static BackupJob importJob(Problem problem, int verifiedParts, Checkpoint checkpoint) {

@@ -41,9 +41,9 @@ public abstract class Check implements AutoCloseable {
    */
   public abstract State step(TableData data, int limit, Deadline until);
 
-  /** Returns the position from which another server can continue, or empty for the start. */
-  public String position() {
-    return "";
+  /** Returns the position from which another server can continue, or null if it must restart. */
+  public @Nullable ScanPosition position() {
+    return null;
   }
 
   public final Verification result() {

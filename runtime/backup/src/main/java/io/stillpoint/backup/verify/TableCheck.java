@@ -57,46 +57,28 @@ public final class TableCheck extends Check {
   /** The space that the pass is scanning. */
   private int space = Spaces.ITEMS;
 
-  /** Where the scan continues. The key is null at the start of the space. */
-  record Position(int space, @Nullable EntryKey from) {
-    private static final FieldType<Integer> SPACE =
-        TEXT.as("a space", Integer::valueOf, String::valueOf);
-
-    static final RecordCodec<Position> CODEC =
-        RecordCodec.positional(
-            "verification position",
-            "/",
-            fields ->
-                new Position(
-                    fields.required("space", SPACE, Position::space),
-                    fields.emptyIfNull("from", HEX_KEY, Position::from)));
-  }
-
-  /** Starts a check, or continues one from its result and {@link #position}. */
-  public TableCheck(TableDefinition table, boolean repair, Verification result, String position) {
-    super(position.isEmpty() ? result.withItems(0) : result);
+  /**
+   * Starts a check, or continues one from its result and {@link #position}.
+   *
+   * @param position null to start
+   */
+  public TableCheck(
+      TableDefinition table, boolean repair, Verification result, @Nullable ScanPosition position) {
+    super(position == null ? result.withItems(0) : result);
     this.repair = repair;
     spaces = WriteContributors.completeSpaces(table);
-    if (!position.isEmpty()) {
-      resumeAt(position);
+    if (position != null) {
+      space = position.space();
+      from = position.from();
     } else if (!spaces.isEmpty()) {
       pass = new Pass.Summing(new BucketSums());
     }
   }
 
-  /** Returns a stored {@link Position}, or empty during the first pass, which cannot resume. */
+  /** Returns null during the first pass, which cannot resume. */
   @Override
-  public String position() {
-    if (pass instanceof Pass.Summing) {
-      return "";
-    }
-    return Position.CODEC.encode(new Position(space, from)).utf8();
-  }
-
-  private void resumeAt(String position) {
-    Position saved = Position.CODEC.decode(Bytes.utf8(position));
-    space = saved.space();
-    from = saved.from();
+  public @Nullable ScanPosition position() {
+    return pass instanceof Pass.Summing ? null : new ScanPosition(space, from);
   }
 
   @Override

@@ -11,6 +11,6 @@ class TableCheckGoldenTest {
   @Test
   void position() {
     assertSameBytes(
-        "verification-position.txt", new TableCheck.Position(16, KEY), TableCheck.Position.CODEC);
+        "verification-position.txt", new ScanPosition(16, KEY), ScanPosition.CODEC);
   }
 }
