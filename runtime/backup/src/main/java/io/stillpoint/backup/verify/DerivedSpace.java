@@ -55,6 +55,17 @@ record DerivedSpace(TableData data, int space) {
     }
   }
 
+  /**
+   * An item, the entry that it implies, and the different entry that was read. Each is null if
+   * absent. A write between the two reads may explain the difference.
+   */
+  private record Difference(
+      Suspect suspect, @Nullable Entry item, @Nullable Entry expected, @Nullable Entry found) {
+    Mismatch toMismatch(boolean repaired) {
+      return new Mismatch(Mismatch.Kind.of(expected, found), repaired);
+    }
+  }
+
   private TableDefinition table() {
     return data.copy().definition();
   }
@@ -139,32 +150,67 @@ record DerivedSpace(TableData data, int space) {
    */
   Optional<Mismatch> confirm(Suspect suspect, boolean repair) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Entry item = data.salvage(Spaces.ITEMS, suspect.owner());
-      if (item != null && !TableCheck.isIntact(table(), item)) {
-        // The item is reported. Its entries may be the only good copy, so they stay.
-        break;
+      Difference difference = readDifference(suspect).orElse(null);
+      if (difference == null) {
+        return Optional.empty();
       }
-      Entry expected = implied(item, suspect.key());
-      Entry found = data.salvage(space, suspect.key());
-      if (Objects.equals(value(expected), value(found))) {
-        break;
+      if (!prove(difference)) {
+        continue;
       }
-      Change guard =
-          Change.check(table().id(), Spaces.ITEMS, suspect.owner(), Expectation.unchanged(item));
-      if (commit(guard) && Objects.equals(found, data.salvage(space, suspect.key()))) {
-        Mismatch.Kind kind = Mismatch.Kind.of(expected, found);
-        if (!repair) {
-          return Optional.of(new Mismatch(kind, false));
-        } else if (expected == null && !keyNamesOwner(suspect)) {
-          return Optional.of(new Mismatch(kind, deleteForeign(Objects.requireNonNull(found))));
-        } else if (commit(guard, replacement(suspect, expected))) {
-          // Cassandra ignores the repair if the wrong entry has a timestamp in the future.
-          return Optional.of(
-              new Mismatch(kind, !Objects.equals(found, data.salvage(space, suspect.key()))));
-        }
+      Optional<Mismatch> mismatch =
+          repair ? tryRepair(difference) : Optional.of(difference.toMismatch(false));
+      if (mismatch.isPresent()) {
+        return mismatch;
       }
     }
     return Optional.empty();
+  }
+
+  /** Reads the item and then the entry. Returns empty if they agree or the item is damaged. */
+  private Optional<Difference> readDifference(Suspect suspect) {
+    Entry item = data.salvage(Spaces.ITEMS, suspect.owner());
+    if (item != null && !TableCheck.isIntact(table(), item)) {
+      // The item is reported. Its entries may be the only good copy, so they stay.
+      return Optional.empty();
+    }
+    Entry expected = implied(item, suspect.key());
+    Entry found = data.salvage(space, suspect.key());
+    return Objects.equals(value(expected), value(found))
+        ? Optional.empty()
+        : Optional.of(new Difference(suspect, item, expected, found));
+  }
+
+  /** Commits a check of the item, and reads the entry again. Returns false if either changed. */
+  private boolean prove(Difference difference) {
+    return commit(itemGuard(difference)) && isEntryUnchanged(difference);
+  }
+
+  /** Corrects or deletes a wrong entry. Returns empty if its item has changed meanwhile. */
+  private Optional<Mismatch> tryRepair(Difference difference) {
+    Suspect suspect = difference.suspect();
+    if (difference.expected() == null && !keyNamesOwner(suspect)) {
+      boolean deleted = deleteForeign(Objects.requireNonNull(difference.found()));
+      return Optional.of(difference.toMismatch(deleted));
+    }
+    if (!commit(itemGuard(difference), replacement(suspect, difference.expected()))) {
+      return Optional.empty();
+    }
+    // Cassandra ignores the repair if the wrong entry has a timestamp in the future.
+    boolean repaired = !isEntryUnchanged(difference);
+    return Optional.of(difference.toMismatch(repaired));
+  }
+
+  /** Returns a change that fails its commit unless the item is still as it was read. */
+  private Change itemGuard(Difference difference) {
+    return Change.check(
+        table().id(),
+        Spaces.ITEMS,
+        difference.suspect().owner(),
+        Expectation.unchanged(difference.item()));
+  }
+
+  private boolean isEntryUnchanged(Difference difference) {
+    return Objects.equals(difference.found(), data.salvage(space, difference.suspect().key()));
   }
 
   /** Returns whether the entry's key ends with the digest of its item's key, as it should. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the servers' reports on their rate limits through the metadata store, in one row per
@@ -57,8 +58,10 @@ final class DemandExchange {
   private final NameRegistry registry;
   private final String id = UUID.randomUUID().toString();
 
-  /** When each row expires, by its key and revision. */
-  private Map<String, Countdown> expiries = Map.of();
+  /** When the row of each other server expires, unless it changes. */
+  private Map<RowVersion, Countdown> expiries = Map.of();
+
+  private record RowVersion(String key, long revision) {}
 
   DemandExchange(NameRegistry registry) {
     this.registry = registry;
@@ -67,35 +70,66 @@ final class DemandExchange {
   /** Publishes this server's reports, and returns those of the others. Both are keyed by limit. */
   Map<String, List<Report>> exchange(Map<String, Report> own) {
     Deadline deadline = Deadline.after(TIMEOUT);
-    Map<String, List<Report>> others = new HashMap<>();
-    Map<String, Countdown> previous = expiries;
     try (Lease<CoordinationStore> lease = registry.lease()) {
       VersionedKeyValueStore store = lease.service().keyValues();
       List<VersionedRow> rows = store.list(COLLECTION, "", MAX_SERVERS, deadline);
-      VersionedRow ownRow = null;
-      expiries = new HashMap<>();
-      for (VersionedRow row : rows) {
-        String version = row.key() + "@" + row.revision();
-        Countdown expiry = previous.getOrDefault(version, registry.clock().after(MAX_SILENCE));
-        expiries.put(version, expiry);
-        if (row.key().equals(id) && !own.isEmpty()) {
-          ownRow = row;
-        } else if (row.key().equals(id) || expiry.hasPassed()) {
-          store.delete(COLLECTION, row.key(), row.revision(), deadline);
-        } else {
-          decode(row.value())
-              .forEach(
-                  (limit, report) ->
-                      others.computeIfAbsent(limit, key -> new ArrayList<>()).add(report));
-        }
-      }
-      if (ownRow != null) {
-        store.update(COLLECTION, id, ownRow.revision(), encode(own), deadline);
-      } else if (!own.isEmpty()) {
-        store.create(COLLECTION, id, encode(own), deadline);
+      VersionedRow ownRow = rows.stream().filter(this::isOwn).findAny().orElse(null);
+      List<VersionedRow> otherRows = rows.stream().filter(row -> !isOwn(row)).toList();
+
+      Map<String, List<Report>> others = groupByLimit(deleteSilent(store, otherRows, deadline));
+      publish(store, ownRow, own, deadline);
+      return others;
+    }
+  }
+
+  private boolean isOwn(VersionedRow row) {
+    return row.key().equals(id);
+  }
+
+  /** Deletes the rows that have not changed for {@link #MAX_SILENCE}, and returns the others. */
+  private List<VersionedRow> deleteSilent(
+      VersionedKeyValueStore store, List<VersionedRow> rows, Deadline deadline) {
+    Map<RowVersion, Countdown> previous = expiries;
+    expiries = new HashMap<>();
+    List<VersionedRow> live = new ArrayList<>();
+    for (VersionedRow row : rows) {
+      RowVersion version = new RowVersion(row.key(), row.revision());
+      Countdown expiry = previous.getOrDefault(version, registry.clock().after(MAX_SILENCE));
+      expiries.put(version, expiry);
+      if (expiry.hasPassed()) {
+        store.delete(COLLECTION, row.key(), row.revision(), deadline);
+      } else {
+        live.add(row);
       }
     }
-    return others;
+    return live;
+  }
+
+  private static Map<String, List<Report>> groupByLimit(List<VersionedRow> rows) {
+    Map<String, List<Report>> byLimit = new HashMap<>();
+    for (VersionedRow row : rows) {
+      for (Map.Entry<String, Report> line : decode(row.value()).entrySet()) {
+        byLimit.computeIfAbsent(line.getKey(), limit -> new ArrayList<>()).add(line.getValue());
+      }
+    }
+    return byLimit;
+  }
+
+  /** Stores this server's reports. A server without any has no row. */
+  private void publish(
+      VersionedKeyValueStore store,
+      @Nullable VersionedRow ownRow,
+      Map<String, Report> reports,
+      Deadline deadline) {
+    if (reports.isEmpty()) {
+      if (ownRow != null) {
+        store.delete(COLLECTION, id, ownRow.revision(), deadline);
+      }
+    } else if (ownRow == null) {
+      store.create(COLLECTION, id, encode(reports), deadline);
+    } else {
+      store.update(COLLECTION, id, ownRow.revision(), encode(reports), deadline);
+    }
   }
 
   static Bytes encode(Map<String, Report> reports) {
