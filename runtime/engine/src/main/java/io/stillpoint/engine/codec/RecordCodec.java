@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
  *
  * <p>A new kind of record uses {@link #json}, or {@link #checksummed} for a file. An existing kind
  * keeps its syntax, because servers of two versions read each other's records during an upgrade.
- * Each factory takes the name of the kind for error messages, such as "swap record".
+ * The exception is a migration's checkpoint: its format 2 replaced the flat fields with nested
+ * objects. {@code CheckpointFormat} still reads format 1, but earlier builds cannot read format 2.
+ *
+ * <p>Each factory takes the name of the kind for error messages, such as "swap record".
  *
  * <p>Immutable, thread-safe and cheap to create. Nothing is null.
  */

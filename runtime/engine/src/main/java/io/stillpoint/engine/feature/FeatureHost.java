@@ -34,8 +34,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * What the engine offers a {@link Feature}: tables, their bulk data, the means to run jobs, and the
- * change log. It hides how tables are routed, cached and placed on backends.
+ * The main way for a {@link Feature} to reach the engine: tables, their bulk data, the means to run
+ * jobs, and the change log. It spares features the engine's directories of backends and tables.
+ *
+ * <p>It is not a complete facade. Features see which instance has a table, and choose one for a new
+ * table. They also use other services directly, such as {@code TableOperations}, {@code
+ * SnapshotSource}, {@code JobMonitor} and {@code RecordSigner}. {@code ArchitectureTest} lists all
+ * that they may use.
  *
  * <p>Methods about tables block until their deadline, or {@link TableData#defaultDeadline} if they
  * take none. They throw {@code ServiceException} or {@code StorageException}. Thread-safe.

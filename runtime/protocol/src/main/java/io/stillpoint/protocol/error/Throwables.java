@@ -2,7 +2,12 @@ package io.stillpoint.protocol.error;
 
 import java.util.Objects;
 
-/** Reads the parts of an exception that may be absent. */
+/**
+ * Reads the parts of an exception that may be absent.
+ *
+ * <p>{@code Failures} in the module {@code backend-support} is the same, because neither module may
+ * depend on the other. Code that can see both, as the engine and its features do, uses this class.
+ */
 public final class Throwables {
   private Throwables() {}
 
