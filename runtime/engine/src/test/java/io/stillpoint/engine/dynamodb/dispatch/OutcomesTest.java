@@ -18,6 +18,7 @@ import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.error.InstanceFailure;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -230,6 +231,15 @@ class OutcomesTest {
     assertEquals(
         "The backend instance 'local' is unavailable or busy. See the server log.",
         server.send("PutItem", PUT).message());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"the disk is full", "Instance 'local': the disk is full"})
+  void namesTheInstanceOnceForOperators(String reason) {
+    StorageException failure = Commits.notApplied("local", new CommitOutcome.Transient(reason));
+    assertEquals("Instance 'local': the disk is full", failure.getMessage());
+    // A failure can pass several layers that each know the instance.
+    assertEquals(failure.getMessage(), InstanceFailure.attribute("local", failure).getMessage());
   }
 
   @Test
