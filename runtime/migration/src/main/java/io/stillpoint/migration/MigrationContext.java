@@ -2,6 +2,7 @@ package io.stillpoint.migration;
 
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -29,9 +30,17 @@ record MigrationContext(
 
   /** Finds a table that is not being deleted. Blocks. */
   Optional<LocatedTable> locate(String account, String name) {
-    return host.registration(account, name, TableData.defaultDeadline())
-        .flatMap(host::locate)
-        .filter(LocatedTable::isLive);
+    return registration(account, name).flatMap(this::locate);
+  }
+
+  /** Reads a registered table from its instance, unless it is being deleted. Blocks. */
+  Optional<LocatedTable> locate(TableRegistration table) {
+    return host.locate(table).filter(LocatedTable::isLive);
+  }
+
+  /** Looks up a name in the metadata store. Blocks. */
+  Optional<TableRegistration> registration(String account, String name) {
+    return host.registration(account, name, TableData.defaultDeadline());
   }
 
   /** Stores a definition. The new revision fences off all who load the table at an earlier one. */

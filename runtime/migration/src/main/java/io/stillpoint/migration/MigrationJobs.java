@@ -20,6 +20,7 @@ import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.job.UnavailableInstances;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.migration.admin.Migrations;
@@ -52,6 +53,9 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   private final JobRunner runner;
   private final Consumer<String> instanceListener;
 
+  /** Outlasts a call of {@link #describe}, because a listing makes one call for each job. */
+  private final UnavailableInstances unavailable;
+
   /** The table that a job works on. */
   record Target(String account, String name, TableId id) {
     static final RecordCodec<Target> CODEC =
@@ -69,7 +73,12 @@ final class MigrationJobs implements JobKind, AutoCloseable {
     }
 
     Optional<LocatedTable> locate(MigrationContext context) {
-      return context.locate(account, name).filter(table -> table.stored().id().equals(id));
+      return context.locate(account, name).filter(this::is);
+    }
+
+    /** Returns false for another table that has taken the name. */
+    boolean is(LocatedTable table) {
+      return table.stored().id().equals(id);
     }
   }
 
@@ -85,9 +94,13 @@ final class MigrationJobs implements JobKind, AutoCloseable {
     polls = Scheduler.elastic(host.clock(), "migration-poll", POLL_THREADS);
     context = new MigrationContext(host, operations, transport, signer, polls);
     reporter = new MigrationReporter(context);
+    unavailable = new UnavailableInstances(host.clock());
     runner = new JobRunner(monitor, this, steps, lease);
     signer.register(QUEUE, this::sources);
-    instanceListener = instance -> runner.wake();
+    instanceListener = instance -> {
+ unavailable.forget(instance);
+ runner.wake();
+};
     host.addInstanceListener(instanceListener);
     runner.wake();
   }
@@ -148,7 +161,7 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   @Override
   public JobDescription describe(JobReport report) {
     Target target = Target.of(report.job());
-    Migrations.Summary migration = reporter.summarize(target, Optional.empty()).orElse(null);
+    Migrations.Summary migration = reporter.summarize(target, Optional.empty(), unavailable).orElse(null);
     if (migration == null) {
       return new JobDescription("migration", "Migration", Stage.CANCELED)
           .table(target.account(), target.name());

@@ -8,7 +8,9 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.UnavailableInstances;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.migration.MigrationJobs.Target;
@@ -35,10 +37,17 @@ final class MigrationReporter {
    * Summarizes the migration that a job runs, or returns empty if its copy is gone. Blocks.
    *
    * @param report adds the job's last failure and any stall to the problem
+   * @param unavailable shared by the migrations of a listing
    */
-  Optional<Summary> summarize(Target target, Optional<JobReport> report) {
+  Optional<Summary> summarize(Target target, Optional<JobReport> report, UnavailableInstances unavailable) {
     try {
-      return target.locate(context).flatMap(table -> summarize(table, report));
+      TableRegistration table = context.registration(target.account(), target.name()).orElse(null);
+      if (table == null || !table.table().equals(target.id())) {
+        return Optional.empty();
+      }
+      return unavailable.call(
+          table.instance(),
+          () -> context.locate(table).filter(target::is).flatMap(copy -> summarize(copy, report)));
     } catch (StorageException | ServiceException e) {
       return Optional.of(
           new Summary(

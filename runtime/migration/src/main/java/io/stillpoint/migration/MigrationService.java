@@ -14,6 +14,7 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.UnavailableInstances;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
@@ -133,10 +134,11 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public List<Summary> list() {
+    UnavailableInstances unavailable = new UnavailableInstances(context.host().clock());
     return run(() -> monitor.unfinished(MigrationJobs.QUEUE)).stream()
         .flatMap(
             report ->
-                jobs.reporter.summarize(Target.of(report.job()), Optional.of(report)).stream())
+                jobs.reporter.summarize(Target.of(report.job()), Optional.of(report), unavailable).stream())
         .toList();
   }
 

@@ -56,6 +56,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -99,8 +100,22 @@ class MigrationTest {
                       ? CompletableFuture.failedFuture(new TransientException("read-only"))
                       : real.get());
   private volatile boolean canFlush = true;
+
+  /** The thread for which the target's instance times out, or null. */
+  private volatile Thread timesOutFor;
+
+  private final AtomicInteger timeouts = new AtomicInteger();
   private final TestBackend backend =
-      TestBackend.inMemory().around("flush", (arguments, real) -> canFlush);
+      TestBackend.inMemory()
+          .around("flush", (arguments, real) -> canFlush)
+          .before(
+              "describe",
+              deadline -> {
+                if (Thread.currentThread() == timesOutFor) {
+                  timeouts.incrementAndGet();
+                  throw new TransientException("timed out");
+                }
+              });
   private final Server source = new Server(sourceBackend, Duration.ofMinutes(1), Duration.ZERO);
   private Server target = new Server(backend, Duration.ofMinutes(1), Duration.ZERO);
   private final FaultProxy proxy = new FaultProxy(source.client, () -> clock.instant());
@@ -499,6 +514,29 @@ class MigrationTest {
     Result copying = new MigrationMonitor(target.migrations).execute();
     assertEquals(Result.Status.OK, copying.getStatus());
     assertContains("'Orders' is COPYING", copying.toString());
+  }
+
+  @Test
+  void listingWaitsForAHungInstanceOnce() {
+    for (String name : List.of("First", "Second", "Third")) {
+      Request request =
+          new Request(ACCOUNT, List.of("Orders"), name, "", "http://source", "", "", "", "", 1, "");
+      assertEquals("", target.migrations.start(request).get(0).blocker());
+    }
+    JobAdmin jobs = new JobAdmin(target.engine.jobs);
+    Predicate<JobSummary> isUnavailable = job -> job.state() == Migrations.State.UNAVAILABLE;
+
+    timesOutFor = Thread.currentThread();
+    List<JobSummary> listed = jobs.list().stream().filter(isUnavailable).toList();
+    assertEquals(3, listed.size());
+    listed.forEach(job -> assertContains("timed out", job.problem()));
+    assertEquals(1, timeouts.getAndSet(0), "calls for job:list");
+    assertEquals(3, target.migrations.list().size());
+    assertEquals(1, timeouts.get(), "calls for migration:status");
+
+    timesOutFor = null;
+    target.engine.clock.advance(Duration.ofSeconds(5));
+    assertEquals(List.of(), jobs.list().stream().filter(isUnavailable).toList());
   }
 
   @Test

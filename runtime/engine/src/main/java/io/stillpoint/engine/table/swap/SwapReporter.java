@@ -15,6 +15,7 @@ import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.UnavailableInstances;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
@@ -37,8 +38,7 @@ final class SwapReporter {
   /** Limits the total time that the command spends counting changed keys. */
   private final Deadline countDeadline = Deadline.after(COUNT_TIMEOUT);
 
-  /** The instances that have failed to locate a table, and are not waited for again. */
-  private final Set<String> unavailable = new HashSet<>();
+  private final UnavailableInstances unavailable;
 
   /** Why each table that was examined needs recovery, if it does. */
   private final Map<TableId, Optional<String>> losses = new HashMap<>();
@@ -46,6 +46,7 @@ final class SwapReporter {
   SwapReporter(SwapContext context, JobMonitor monitor) {
     this.context = context;
     this.monitor = monitor;
+    unavailable = new UnavailableInstances(context.backends().clock());
   }
 
   List<SwapSummary> summarize(List<SwapRecord> records) {
@@ -128,15 +129,14 @@ final class SwapReporter {
   /** Returns why a table needs recovery, or empty if it does not or its instance cannot tell. */
   private Optional<String> findLoss(TableRegistration table) {
     try {
-      if (!unavailable.contains(table.instance())) {
-        context.locator().locate(table, Deadline.after(LOCATE_TIMEOUT));
-      }
+      unavailable.call(
+          table.instance(), () -> context.locator().locate(table, Deadline.after(LOCATE_TIMEOUT)));
+      return Optional.empty();
     } catch (NeedsRecoveryException e) {
       return Optional.of(Throwables.message(e));
     } catch (StorageException | ServiceException e) {
-      unavailable.add(table.instance());
+      return Optional.empty();
     }
-    return Optional.empty();
   }
 
   private static String overrun(Member member, SwapProgress progress) {
