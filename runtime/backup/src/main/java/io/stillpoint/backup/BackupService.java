@@ -138,10 +138,17 @@ public final class BackupService implements AutoCloseable {
     return switch (job.kind()) {
       case BACKUP, EXPORT ->
           new WriteHandler(
-              context, this::isStopping, compressors, job, sources, queued.generation(), () -> onStarted(job));
+              context,
+              this::isStopping,
+              compressors,
+              job,
+              sources,
+              queued.generation(),
+              () -> onStarted(job));
       case RESTORE, IMPORT -> new LoadHandler(context, this::isStopping, job, sources);
       case DELETE -> new DeleteHandler(context, this::isStopping, job);
-      case VERIFY -> new VerifyHandler(context, this::isStopping, job, continuous, queued.progress());
+      case VERIFY ->
+          new VerifyHandler(context, this::isStopping, job, continuous, queued.progress());
     };
   }
 

@@ -5,7 +5,6 @@ import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.job.JobHandler.Step;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
 /** Deletes a backup. The manifest goes first, so that the remains never look complete. */

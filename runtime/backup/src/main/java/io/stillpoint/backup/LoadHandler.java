@@ -28,7 +28,6 @@ import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,8 @@ final class LoadHandler extends BackupJobHandler {
 
   private String warning = "";
 
-  LoadHandler(BackupContext context, BooleanSupplier isServerStopping, BackupJob job, ItemSources sources) {
+  LoadHandler(
+      BackupContext context, BooleanSupplier isServerStopping, BackupJob job, ItemSources sources) {
     super(context, isServerStopping, job);
     this.sources = sources;
     claim =

@@ -1,7 +1,6 @@
 package io.stillpoint.backup;
 
 import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -27,7 +26,6 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +50,8 @@ final class VerifyHandler extends BackupJobHandler {
    *
    * @param position null if the current check must start again
    */
-  record ResumePoint(@Nullable ScanPosition position, long steps, long scanOrderSince, Verification result) {
+  record ResumePoint(
+      @Nullable ScanPosition position, long steps, long scanOrderSince, Verification result) {
     static final RecordCodec<ResumePoint> CODEC =
         RecordCodec.json(
             "verification checkpoint",
@@ -119,8 +118,7 @@ final class VerifyHandler extends BackupJobHandler {
 
   private Check open(TableDefinition table, long total) {
     // A position is meaningless once a swap has changed the scan order.
-    if (table.lineage().scanOrderSince() != scanOrderSince
-        || (check == null && position == null)) {
+    if (table.lineage().scanOrderSince() != scanOrderSince || (check == null && position == null)) {
       scanOrderSince = table.lineage().scanOrderSince();
       restart(result.archive());
     }

@@ -38,7 +38,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -152,7 +151,11 @@ final class WriteHandler extends BackupJobHandler {
       SavedState.requireKeys(store);
     }
     return new DataFileWriter(
-        store, job().requireFolder(), attempt, context.stores().settings().gzipLevel(), compressors);
+        store,
+        job().requireFolder(),
+        attempt,
+        context.stores().settings().gzipLevel(),
+        compressors);
   }
 
   /** Opens the table and returns its estimated item count. */

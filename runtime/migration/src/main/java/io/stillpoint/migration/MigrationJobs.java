@@ -97,10 +97,11 @@ final class MigrationJobs implements JobKind, AutoCloseable {
     unavailable = new UnavailableInstances(host.clock());
     runner = new JobRunner(monitor, this, steps, lease);
     signer.register(QUEUE, this::sources);
-    instanceListener = instance -> {
- unavailable.forget(instance);
- runner.wake();
-};
+    instanceListener =
+        instance -> {
+          unavailable.forget(instance);
+          runner.wake();
+        };
     host.addInstanceListener(instanceListener);
     runner.wake();
   }
@@ -161,7 +162,8 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   @Override
   public JobDescription describe(JobReport report) {
     Target target = Target.of(report.job());
-    Migrations.Summary migration = reporter.summarize(target, Optional.empty(), unavailable).orElse(null);
+    Migrations.Summary migration =
+        reporter.summarize(target, Optional.empty(), unavailable).orElse(null);
     if (migration == null) {
       return new JobDescription("migration", "Migration", Stage.CANCELED)
           .table(target.account(), target.name());

@@ -39,7 +39,8 @@ final class MigrationReporter {
    * @param report adds the job's last failure and any stall to the problem
    * @param unavailable shared by the migrations of a listing
    */
-  Optional<Summary> summarize(Target target, Optional<JobReport> report, UnavailableInstances unavailable) {
+  Optional<Summary> summarize(
+      Target target, Optional<JobReport> report, UnavailableInstances unavailable) {
     try {
       TableRegistration table = context.registration(target.account(), target.name()).orElse(null);
       if (table == null || !table.table().equals(target.id())) {

@@ -138,7 +138,10 @@ public final class MigrationService implements Migrations, AutoCloseable {
     return run(() -> monitor.unfinished(MigrationJobs.QUEUE)).stream()
         .flatMap(
             report ->
-                jobs.reporter.summarize(Target.of(report.job()), Optional.of(report), unavailable).stream())
+                jobs
+                    .reporter
+                    .summarize(Target.of(report.job()), Optional.of(report), unavailable)
+                    .stream())
         .toList();
   }
 

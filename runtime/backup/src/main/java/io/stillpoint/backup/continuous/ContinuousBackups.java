@@ -175,10 +175,7 @@ public final class ContinuousBackups implements AutoCloseable {
             .anyMatch(
                 each -> each.table().id().equals(window.table().id()) && !each.problem().isEmpty());
     String problem;
-    if (archives
-        .timelineOf(window)
-        .filter(timelines.superseded(Set.of())::contains)
-        .isPresent()) {
+    if (archives.timelineOf(window).filter(timelines.superseded(Set.of())::contains).isPresent()) {
       problem =
           "has not continued since its database was rolled back, so its end differs from the table";
     } else if (lag.compareTo(failing ? MAX_FAILING_LAG : MAX_LAG) > 0) {
@@ -220,7 +217,8 @@ public final class ContinuousBackups implements AutoCloseable {
         listing.damaged().stream()
             .map(each -> new Stored(each.folder(), null, Throwables.message(each.problem())));
     return Stream.concat(intact, damaged)
-        .sorted(Comparator.comparing(archive -> SourceFolder.parse(archive.folder()).qualifiedTable()))
+        .sorted(
+            Comparator.comparing(archive -> SourceFolder.parse(archive.folder()).qualifiedTable()))
         .toList();
   }
 

@@ -4,7 +4,6 @@ import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.RecoveryWindow;
-import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.continuous.SourceFolder;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;

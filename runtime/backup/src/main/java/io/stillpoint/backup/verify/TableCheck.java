@@ -1,9 +1,6 @@
 package io.stillpoint.backup.verify;
 
-import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
-import static io.stillpoint.engine.codec.FieldType.TEXT;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
@@ -12,8 +9,6 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.verify.DerivedSpace.Mismatch;
 import io.stillpoint.backup.verify.DerivedSpace.Suspect;
-import io.stillpoint.engine.codec.FieldType;
-import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.entry.ItemEntry;

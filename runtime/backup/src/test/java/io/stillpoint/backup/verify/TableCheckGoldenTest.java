@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 class TableCheckGoldenTest {
   @Test
   void position() {
-    assertSameBytes(
-        "verification-position.txt", new ScanPosition(16, KEY), ScanPosition.CODEC);
+    assertSameBytes("verification-position.txt", new ScanPosition(16, KEY), ScanPosition.CODEC);
   }
 }
