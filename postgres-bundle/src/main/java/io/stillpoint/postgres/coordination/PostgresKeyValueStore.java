@@ -94,12 +94,11 @@ final class PostgresKeyValueStore implements VersionedKeyValueStore {
   public void delete(String collection, String key, long expectedRevision, Deadline deadline) {
     database
         .get()
-        .write(
+        .writeVoid(
             session -> {
               RevisionSql.appendToLedger(session, collection, key, Action.DELETE, PURGE);
               int rows = session.update(DELETE, collection, key, expectedRevision);
               requireWritten(session, rows, collection, key);
-              return rows;
             },
             deadline);
   }

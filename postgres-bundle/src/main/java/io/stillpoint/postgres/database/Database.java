@@ -37,6 +37,13 @@ public final class Database implements AutoCloseable {
     T run(Session session) throws SQLException;
   }
 
+  /** Like {@link Work}, without a result. */
+  @FunctionalInterface
+  public interface VoidWork {
+    /** Runs the statements, as {@link Work#run} does. */
+    void run(Session session) throws SQLException;
+  }
+
   private record WriteFailure(String remedy, long nanos) {}
 
   private static final int MIN_MAJOR_VERSION = 14;
@@ -297,6 +304,16 @@ public final class Database implements AutoCloseable {
    */
   public <T> T write(Work<T> work, Deadline deadline) {
     return resultOrThrow(submit(work, deadline));
+  }
+
+  /** Like {@link #write}, without a result. */
+  public void writeVoid(VoidWork work, Deadline deadline) {
+    write(session -> toVoid(work, session), deadline);
+  }
+
+  private static Void toVoid(VoidWork work, Session session) throws SQLException {
+    work.run(session);
+    return null;
   }
 
   /** Runs one statement as its own transaction, reporting failures as {@link #write} does. */

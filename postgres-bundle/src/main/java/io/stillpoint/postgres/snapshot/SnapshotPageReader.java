@@ -86,12 +86,7 @@ final class SnapshotPageReader implements PagedSnapshot.PageReader {
       return;
     }
     try {
-      PageCursor unused =
-          transaction.read(
-              session -> {
-                open.close();
-                return open;
-              });
+      transaction.readVoid(session -> open.close());
     } catch (SQLException | SnapshotExpiredException e) {
       // An ended snapshot has no cursors left.
       // If the failure affects the whole transaction, the snapshot's next read reports it.

@@ -21,6 +21,11 @@ final class SnapshotTransaction {
     T run(Session session) throws SQLException;
   }
 
+  /** Like {@link Read}, without a result. */
+  interface VoidRead {
+    void run(Session session) throws SQLException;
+  }
+
   private final PinnedConnection connection;
   private final Runnable releasePermit;
   private final Consumer<WakeReason> onEnd;
@@ -73,6 +78,16 @@ final class SnapshotTransaction {
     } finally {
       readLock.unlock();
     }
+  }
+
+  /** Like {@link #read}, without a result. */
+  void readVoid(VoidRead read) throws SQLException {
+    read(session -> toVoid(read, session));
+  }
+
+  private static Void toVoid(VoidRead read, Session session) throws SQLException {
+    read.run(session);
+    return null;
   }
 
   private void onTimeout() {

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; statements run one at a time.
  */
 public final class LongReader {
+  /** Like {@link Database.Query}, without a result. */
+  public interface VoidQuery {
+    void run(Connection connection) throws SQLException;
+  }
+
   /** How long {@link #end} waits for an interrupted statement. */
   private static final long END_TIMEOUT_MILLIS = 1_000;
 
@@ -83,6 +88,16 @@ public final class LongReader {
         releaseIfIdle();
       }
     }
+  }
+
+  /** Like {@link #run}, without a result. */
+  public void runVoid(String subject, VoidQuery query) {
+    run(subject, borrowed -> toVoid(query, borrowed));
+  }
+
+  private static Void toVoid(VoidQuery query, Connection connection) throws SQLException {
+    query.run(connection);
+    return null;
   }
 
   private void requireOpen(@Nullable SQLException cause) {

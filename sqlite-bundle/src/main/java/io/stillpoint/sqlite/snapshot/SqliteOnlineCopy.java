@@ -53,7 +53,7 @@ public final class SqliteOnlineCopy implements OnlineCopy {
     Thread caller = Thread.currentThread();
     LongReader reader = database.longReaders().openForCopy();
     try {
-      reader.run(
+      reader.runVoid(
           "instance '" + instance + "'",
           connection -> {
             connection.setProgressHandler(
@@ -64,7 +64,6 @@ public final class SqliteOnlineCopy implements OnlineCopy {
                   return reader.endReason() == null && !caller.isInterrupted();
                 });
             CopyFile.vacuumInto(connection, temporary);
-            return temporary;
           });
     } catch (InternalException e) {
       if (caller.isInterrupted()) {
