@@ -1,6 +1,7 @@
 package io.stillpoint.mongodb.storage;
 
 import static io.stillpoint.mongodb.database.Documents.document;
+import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Change;
@@ -85,7 +86,9 @@ final class WriteSet {
     if (change.kind() != Change.Kind.CHECK) {
       changed.put(
           ids.get(change),
-          change.value() == null ? null : new Entry(change.key(), writeId, change.value()));
+          change.kind() == Change.Kind.PUT
+              ? new Entry(change.key(), writeId, requireNonNull(change.value()))
+              : null);
     }
   }
 

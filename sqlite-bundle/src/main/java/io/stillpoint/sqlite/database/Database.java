@@ -57,6 +57,9 @@ public final class Database {
     void transactionRolledBack();
   }
 
+  /** The parts that only a database in a file has. */
+  private record OnDisk(FileMonitor monitor, Checkpointer checkpointer) {}
+
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   private static final Duration STOP_TIMEOUT = Duration.ofMillis(800);
 
@@ -80,11 +83,11 @@ public final class Database {
   /** Has two threads so that a slow checkpoint cannot delay the deadline checks. */
   private final ScheduledExecutorService housekeeping;
 
-  /** Null for an in-memory database. */
-  private final @Nullable FileMonitor fileMonitor;
-
   private final LongReaders longReaders;
-  private @Nullable Checkpointer checkpointer;
+
+  /** Null for an in-memory database. Set once, by {@link #open}. */
+  private @Nullable OnDisk onDisk;
+
   private volatile @Nullable String lossMessage;
   private volatile List<TransactionListener> listeners = List.of();
 
@@ -93,12 +96,10 @@ public final class Database {
       @Nullable Path path,
       Connection writeConnection,
       List<Connection> readConnections,
-      @Nullable FileMonitor fileMonitor,
       Consumer<String> onFailure) {
     this.instance = instance;
     this.path = path;
     this.writeConnection = writeConnection;
-    this.fileMonitor = fileMonitor;
     this.onFailure = onFailure;
     writer =
         new Writer(instance, writeConnection, connectionLock, new WriterEvents(), System::nanoTime);
@@ -153,13 +154,12 @@ public final class Database {
           readConnections.add(reader);
         }
       }
-      FileMonitor fileMonitor = path == null ? null : new FileMonitor(path);
-      Database database =
-          new Database(instance, path, writeConnection, readConnections, fileMonitor, onFailure);
+      Database database = new Database(instance, path, writeConnection, readConnections, onFailure);
       if (path != null) {
+        FileMonitor monitor = new FileMonitor(path);
         Connection checkpoints = Connection.openWriter(path);
         checkpoints.enableWal();
-        database.checkpointer = new Checkpointer(path, checkpoints, database.writer);
+        database.onDisk = new OnDisk(monitor, new Checkpointer(path, checkpoints, database.writer));
       }
       return database;
     } catch (IOException e) {
@@ -194,12 +194,14 @@ public final class Database {
             POLL_INTERVAL.toMillis(),
             POLL_INTERVAL.toMillis(),
             TimeUnit.MILLISECONDS);
-    if (fileMonitor != null && checkpointer != null) {
-      FileMonitor monitor = fileMonitor;
-      Checkpointer checkpoints = checkpointer;
+    OnDisk files = onDisk;
+    if (files != null) {
       unused =
           housekeeping.scheduleWithFixedDelay(
-              () -> checkFiles(monitor, checkpoints), 500, 500, TimeUnit.MILLISECONDS);
+              () -> checkFiles(files.monitor(), files.checkpointer()),
+              500,
+              500,
+              TimeUnit.MILLISECONDS);
     }
   }
 
@@ -342,7 +344,7 @@ public final class Database {
 
   /** Returns the size of the write-ahead log in bytes, or 0 for an in-memory database. */
   public long logBytes() {
-    return checkpointer == null ? 0 : checkpointer.logBytes();
+    return onDisk == null ? 0 : onDisk.checkpointer().logBytes();
   }
 
   /** Returns the source of dedicated connections for snapshots and online copies. */
@@ -393,8 +395,8 @@ public final class Database {
     rangeThreads.close();
     writer.abort(reason);
     housekeeping.shutdownNow();
-    if (checkpointer != null) {
-      checkpointer.interrupt();
+    if (onDisk != null) {
+      onDisk.checkpointer().interrupt();
     }
     Deadline deadline = Deadline.after(STOP_TIMEOUT);
     boolean ended = awaitCalls();
@@ -419,11 +421,12 @@ public final class Database {
       // Ignore interrupts: closing a native handle that is in use is unsafe.
       boolean unused = Thread.interrupted();
     }
-    if (checkpointer == null || fileMonitor == null) {
+    if (onDisk == null) {
       // The database is in memory, and the reader pool has closed its only connection.
       return;
     }
-    checkpointer.close();
+    onDisk.checkpointer().close();
+    FileMonitor fileMonitor = onDisk.monitor();
     boolean lost = fileMonitor.check() != null;
     try {
       if (lost) {
@@ -441,8 +444,8 @@ public final class Database {
   }
 
   private void announceRescue(Consumer<String> onRescue) {
-    if (fileMonitor != null && fileMonitor.check() != null) {
-      onRescue.accept(fileMonitor.rescueNotice());
+    if (onDisk != null && onDisk.monitor().check() != null) {
+      onRescue.accept(onDisk.monitor().rescueNotice());
     }
   }
 

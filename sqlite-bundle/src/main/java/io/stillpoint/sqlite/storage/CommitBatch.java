@@ -1,5 +1,7 @@
 package io.stillpoint.sqlite.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
@@ -107,17 +109,19 @@ final class CommitBatch implements Database.Operation<CommitOutcome> {
 
   private void write(Connection connection, Change change) throws SQLException {
     Relation relation = relation(change);
-    // Only a PUT has a value.
-    Bytes value = change.value();
     if (change.space() == Spaces.ITEMS && change.kind() != Change.Kind.CHECK) {
       cache.recordWrite(
           EntryRing.CacheKey.of(catalog.require(change.table()).number(), change.key()),
-          value == null ? null : new Entry(change.key(), batch.writeId(), value));
+          change.kind() == Change.Kind.PUT
+              ? new Entry(change.key(), batch.writeId(), requireNonNull(change.value()))
+              : null);
     }
-    if (value != null) {
-      Rows.put(connection, relation, change.key(), batch.writeId(), value);
-    } else if (change.kind() == Change.Kind.DELETE) {
-      connection.update(relation.deleteSql(), relation.key(change.key()));
+    switch (change.kind()) {
+      case PUT ->
+          Rows.put(
+              connection, relation, change.key(), batch.writeId(), requireNonNull(change.value()));
+      case DELETE -> connection.update(relation.deleteSql(), relation.key(change.key()));
+      case CHECK -> {}
     }
   }
 
