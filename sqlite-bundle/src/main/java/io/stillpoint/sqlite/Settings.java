@@ -94,18 +94,22 @@ public record Settings(
   }
 
   /** Returns the default settings for a file database. */
-  public static Settings file(String instance, @Nullable Path path) {
+  public static Settings file(String instance, Path path) {
+    return defaults(instance, path);
+  }
+
+  /** Returns the default settings for an in-memory database. */
+  public static Settings memory(String instance) {
+    return defaults(instance, null);
+  }
+
+  private static Settings defaults(String instance, @Nullable Path path) {
     return new Settings(
         instance,
         path,
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
         InstanceKeys.CONCURRENCY.defaultValue(),
         READERS.defaultValue());
-  }
-
-  /** Returns the default settings for an in-memory database. */
-  public static Settings memory(String instance) {
-    return file(instance, null);
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -32,9 +33,11 @@ final class NetworkFileSystem {
    * @param database the real path; its folder must exist
    */
   static Optional<String> warning(Path database, TypeResolver types) {
+    // The file may not exist yet, so ask about its folder. Only a root has none.
+    Path folder = Objects.requireNonNullElse(database.getParent(), database);
     String type;
     try {
-      type = types.of(database.resolveSibling("")).toLowerCase(Locale.ROOT);
+      type = types.of(folder).toLowerCase(Locale.ROOT);
     } catch (IOException e) {
       return Optional.empty();
     }

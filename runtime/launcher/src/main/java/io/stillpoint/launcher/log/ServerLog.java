@@ -41,12 +41,12 @@ public final class ServerLog {
    */
   private static final String CASSANDRA_DRIVER_LOGGER = "com.datastax";
 
-  private final Path file;
+  private final Path folder;
   private final LoggerContext context;
   private final TerminalAppender terminal;
 
-  private ServerLog(Path file, LoggerContext context, TerminalAppender terminal) {
-    this.file = file;
+  private ServerLog(Path folder, LoggerContext context, TerminalAppender terminal) {
+    this.folder = folder;
     this.context = context;
     this.terminal = terminal;
   }
@@ -62,7 +62,6 @@ public final class ServerLog {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.addTurboFilter(new RateLimitFilter(System::nanoTime));
-    Path file = folder.resolve("stillpoint.log");
     Encoder<ILoggingEvent> encoder = json ? jsonEncoder() : textEncoder();
     encoder.setContext(context);
     encoder.start();
@@ -77,7 +76,7 @@ public final class ServerLog {
     context.getLogger(HIKARI_POOL_LOGGER).setLevel(Level.ERROR);
     context.getLogger(MONGODB_DRIVER_LOGGER).setLevel(Level.WARN);
     context.getLogger(CASSANDRA_DRIVER_LOGGER).setLevel(Level.ERROR);
-    return new ServerLog(file, context, terminal);
+    return new ServerLog(folder, context, terminal);
   }
 
   private static Encoder<ILoggingEvent> jsonEncoder() {
@@ -106,7 +105,7 @@ public final class ServerLog {
    */
   public void startAudit(Map<String, String> settings) {
     ch.qos.logback.classic.Logger logger = context.getLogger(AuditEvent.LOGGER);
-    AuditAppender appender = new AuditAppender(logger, terminal, file.resolveSibling(""), settings);
+    AuditAppender appender = new AuditAppender(logger, terminal, folder, settings);
     appender.start();
     logger.addAppender(appender);
     logger.setAdditive(false);
@@ -115,7 +114,7 @@ public final class ServerLog {
   }
 
   public Path file() {
-    return file;
+    return folder.resolve("stillpoint.log");
   }
 
   /** Starts printing warnings on the terminal, beginning with those buffered during startup. */
