@@ -229,7 +229,9 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
     return segments.read(
         request,
         deadline,
-        () -> this.<Page>start(deadline, call -> ranges.readIndexed(request, deadline)).stage(),
+        () ->
+            this.<Optional<Page>>start(deadline, call -> ranges.readIndexed(request, deadline))
+                .stage(),
         () -> this.<Page>start(deadline, call -> ranges.read(request, deadline)).stage());
   }
 

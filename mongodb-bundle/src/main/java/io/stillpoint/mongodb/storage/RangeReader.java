@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Reads pages of key ranges. Thread-safe. Use it on worker threads. */
 final class RangeReader {
@@ -46,15 +45,15 @@ final class RangeReader {
     return read(request, false, deadline);
   }
 
-  /** Reads a page of a segment through its index. Returns null unless that is complete. */
-  @Nullable Page readIndexed(RangeRequest request, Deadline deadline) {
+  /** Reads a page of a segment through its index. Returns empty unless that is complete. */
+  Optional<Page> readIndexed(RangeRequest request, Deadline deadline) {
     try {
-      return read(request, true, deadline);
+      return Optional.of(read(request, true, deadline));
     } catch (MongoException e) {
       if (e.getCode() != MongoErrors.BAD_VALUE) {
         throw e;
       }
-      return null;
+      return Optional.empty();
     }
   }
 

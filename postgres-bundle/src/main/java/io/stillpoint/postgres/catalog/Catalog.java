@@ -9,10 +9,10 @@ import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the bookkeeping rows of tables, within the caller's transaction: {@code tables}
@@ -29,13 +29,13 @@ final class Catalog {
   private Catalog() {}
 
   /**
-   * Returns the table with this ID, or null if there is none.
+   * Returns the table with this ID, or empty if there is none.
    *
    * @param lock whether to lock the row until the transaction ends
    */
-  static @Nullable StoredTable find(Session session, TableId id, boolean lock) throws SQLException {
+  static Optional<StoredTable> find(Session session, TableId id, boolean lock) throws SQLException {
     String sql = SELECT + " AND id = ?" + (lock ? " FOR UPDATE" : "");
-    return session.find(sql, Catalog::table, id.value()).orElse(null);
+    return session.find(sql, Catalog::table, id.value());
   }
 
   /** Returns all tables, ordered by account and name. */

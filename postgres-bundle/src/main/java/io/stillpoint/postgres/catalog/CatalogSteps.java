@@ -45,9 +45,9 @@ final class CatalogSteps {
    * @throws io.stillpoint.api.error.TableInUseException if another table has the name
    */
   static Creation beginCreation(Session session, StoredTable created) throws SQLException {
-    StoredTable existing = Catalog.find(session, created.id(), false);
-    if (existing != null) {
-      return Creation.existing(existing);
+    Optional<StoredTable> existing = Catalog.find(session, created.id(), false);
+    if (existing.isPresent()) {
+      return Creation.existing(existing.get());
     }
     Optional<String> transactionId =
         session.find(
@@ -68,11 +68,9 @@ final class CatalogSteps {
     if (resumed != null) {
       return new Creation(resumed, false, null);
     }
-    existing = Catalog.find(session, created.id(), false);
-    if (existing != null) {
-      return Creation.existing(existing);
-    }
-    throw TableDdl.inUse(created.name());
+    return Catalog.find(session, created.id(), false)
+        .map(Creation::existing)
+        .orElseThrow(() -> TableDdl.inUse(created.name()));
   }
 
   /**

@@ -145,8 +145,9 @@ final class DefinitionChanges {
   private Resolution resolve(
       Session session, TableId id, AtomicReference<String> ownTransactionId, Deadline deadline)
       throws SQLException {
-    StoredTable row = Catalog.find(session, id, true);
-    PendingDefinition pending = row == null ? null : PendingDefinition.find(session, id);
+    StoredTable row = Catalog.find(session, id, true).orElse(null);
+    PendingDefinition pending =
+        row == null ? null : PendingDefinition.find(session, id).orElse(null);
     if (row == null || pending == null) {
       return new Resolution(row, null, null);
     }

@@ -55,8 +55,8 @@ public final class DefinitionLock implements AutoCloseable {
             + "' FOR SHARE";
     TableId id = session.find(sql, Catalog::id, account, name).orElse(null);
     if (id != null) {
-      row = Catalog.find(session, id, false);
-      pending = PendingDefinition.find(session, id);
+      row = Catalog.find(session, id, false).orElse(null);
+      pending = PendingDefinition.find(session, id).orElse(null);
     }
   }
 

@@ -8,8 +8,8 @@ import io.stillpoint.postgres.database.Session;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A definition change that is recorded in the catalog database but not yet applied to the table's
@@ -30,10 +30,10 @@ record PendingDefinition(long revision, Set<Integer> spaces, Bytes document, Str
         table.id(), table.account(), table.name(), revision, table.state(), spaces, document);
   }
 
-  /** Returns the table's pending definition, or null if it has none. */
-  static @Nullable PendingDefinition find(Session session, TableId table) throws SQLException {
+  /** Returns the table's pending definition, or empty if it has none. */
+  static Optional<PendingDefinition> find(Session session, TableId table) throws SQLException {
     String sql = "SELECT revision, spaces, document, xmin::text FROM pending WHERE table_id = ?";
-    return session.find(sql, PendingDefinition::read, table.value()).orElse(null);
+    return session.find(sql, PendingDefinition::read, table.value());
   }
 
   private static PendingDefinition read(ResultSet row) throws SQLException {

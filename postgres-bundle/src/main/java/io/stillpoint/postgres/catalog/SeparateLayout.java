@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,29 +126,25 @@ final class SeparateLayout implements Layout {
   private Optional<StoredTable> findCurrent(TableId id, Deadline deadline) {
     while (true) {
       // Read the pending definition first. If there is none, the row read afterward is current.
-      PendingDefinition pending = pending(id, deadline);
-      StoredTable row =
-          catalog
-              .read(session -> Optional.ofNullable(Catalog.find(session, id, false)), deadline)
-              .orElse(null);
-      if (pending == null || row == null || !pending.isNewerThan(row)) {
-        return Optional.ofNullable(row);
+      Optional<PendingDefinition> pending = pending(id, deadline);
+      Optional<StoredTable> row =
+          catalog.read(session -> Catalog.find(session, id, false), deadline);
+      if (pending.isEmpty() || row.isEmpty() || !pending.get().isNewerThan(row.get())) {
+        return row;
       }
       Fence fence = data.read(session -> Fence.find(session, id), deadline);
-      if (fence.revision() < pending.revision()) {
-        return Optional.of(row);
+      if (fence.revision() < pending.get().revision()) {
+        return row;
       }
       // Read it again: it may have been rolled back and replaced by another with the same revision.
       if (pending.equals(pending(id, deadline))) {
-        return Optional.of(pending.applyTo(row));
+        return Optional.of(pending.get().applyTo(row.get()));
       }
     }
   }
 
-  private @Nullable PendingDefinition pending(TableId id, Deadline deadline) {
-    return catalog
-        .read(session -> Optional.ofNullable(PendingDefinition.find(session, id)), deadline)
-        .orElse(null);
+  private Optional<PendingDefinition> pending(TableId id, Deadline deadline) {
+    return catalog.read(session -> PendingDefinition.find(session, id), deadline);
   }
 
   @Override

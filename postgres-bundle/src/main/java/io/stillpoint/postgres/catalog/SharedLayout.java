@@ -35,8 +35,7 @@ final class SharedLayout implements Layout {
 
   @Override
   public Optional<StoredTable> describe(TableId table, Deadline deadline) {
-    return database.read(
-        session -> Optional.ofNullable(Catalog.find(session, table, false)), deadline);
+    return database.read(session -> Catalog.find(session, table, false), deadline);
   }
 
   @Override

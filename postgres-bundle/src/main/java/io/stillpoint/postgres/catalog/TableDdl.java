@@ -13,6 +13,7 @@ import io.stillpoint.support.drop.DropAttempt;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,19 +30,15 @@ final class TableDdl {
   private TableDdl() {}
 
   static StoredTable create(Session session, NewTable table) throws SQLException {
-    StoredTable existing = Catalog.find(session, table.id(), false);
-    if (existing != null) {
-      return existing;
+    Optional<StoredTable> existing = Catalog.find(session, table.id(), false);
+    if (existing.isPresent()) {
+      return existing.get();
     }
     StoredTable created = StoredTable.created(table);
     if (!Catalog.insert(session, created)) {
       // The ID or name is taken. If it is the ID, a concurrent attempt at the same creation
       // succeeded.
-      existing = Catalog.find(session, table.id(), false);
-      if (existing != null) {
-        return existing;
-      }
-      throw inUse(table.name());
+      return Catalog.find(session, table.id(), false).orElseThrow(() -> inUse(table.name()));
     }
     createRelations(session, created);
     return created;
@@ -91,10 +88,7 @@ final class TableDdl {
       Session session, TableId id, long expected, Bytes document, Set<Integer> spaces)
       throws SQLException {
     session.execute(SHORT_LOCK_TIMEOUT);
-    StoredTable table = Catalog.find(session, id, true);
-    if (table == null) {
-      throw notFound(id);
-    }
+    StoredTable table = Catalog.find(session, id, true).orElseThrow(() -> notFound(id));
     StoredTable altered = table.altered(expected, document, spaces);
     List<String> dropped = changeRelations(session, table.spaces(), altered);
     Catalog.update(session, altered);
@@ -154,10 +148,7 @@ final class TableDdl {
       Session session, TableRevision expected, long delayMillis, Runnable beforeDrop)
       throws SQLException {
     TableId id = expected.table();
-    StoredTable table = Catalog.find(session, id, true);
-    if (table == null) {
-      throw notFound(id);
-    }
+    StoredTable table = Catalog.find(session, id, true).orElseThrow(() -> notFound(id));
     if (table.state() == TableState.DELETING) {
       return table;
     }

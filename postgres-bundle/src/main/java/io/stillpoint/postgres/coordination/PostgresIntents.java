@@ -12,7 +12,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores intents (COORD-3). A unique key makes {@code begin} idempotent, and a partial unique index
@@ -41,38 +40,38 @@ final class PostgresIntents implements Intents {
       String key, String scope, String kind, Bytes payload, Deadline deadline) {
     while (true) {
       Database catalog = database.get();
-      BeginResult outcome =
-          catalog
-              .write(s -> Optional.ofNullable(begin(s, key, scope, kind, payload)), deadline)
-              .orElse(null);
-      if (outcome != null) {
-        if (outcome instanceof BeginResult.Created) {
+      Optional<BeginResult> outcome =
+          catalog.write(session -> begin(session, key, scope, kind, payload), deadline);
+      if (outcome.isPresent()) {
+        if (outcome.get() instanceof BeginResult.Created) {
           // Notify the other servers, which must complete the intent if this server crashes.
           catalog.membership().notifyOthers();
         }
-        return outcome;
+        return outcome.get();
       }
       // The conflicting intent completed before it could be read. Retry.
     }
   }
 
-  private static @Nullable BeginResult begin(
+  /** Returns empty if the insert met an intent that is no longer active. */
+  private static Optional<BeginResult> begin(
       Session session, String key, String scope, String kind, Bytes payload) throws SQLException {
     Optional<Intent> existing = IntentSql.find(session, key);
     if (existing.isPresent()) {
-      return new BeginResult.Existing(existing.get());
+      return Optional.of(new BeginResult.Existing(existing.get()));
     }
     String insert =
         "INSERT INTO intents (key, scope, kind, payload, active, result)"
             + " VALUES (?, ?, ?, ?, true, '') ON CONFLICT DO NOTHING";
     if (session.update(insert, key, scope, kind, payload) == 1) {
-      return new BeginResult.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY));
+      return Optional.of(
+          new BeginResult.Created(new Intent(key, scope, kind, payload, true, Bytes.EMPTY)));
     }
     existing = IntentSql.find(session, key);
     if (existing.isPresent()) {
-      return new BeginResult.Existing(existing.get());
+      return Optional.of(new BeginResult.Existing(existing.get()));
     }
-    return IntentSql.findActive(session, IS_ACTIVE, scope).map(BeginResult.Busy::new).orElse(null);
+    return IntentSql.findActive(session, IS_ACTIVE, scope).map(BeginResult.Busy::new);
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +56,15 @@ final class RangeReader {
     return page(request, null, deadline);
   }
 
-  /** Reads a page of a segment through its index. Returns null unless that is complete. */
-  @Nullable Page indexedPage(RangeRequest request, Deadline deadline) {
+  /** Reads a page of a segment through its index. Returns empty unless that is complete. */
+  Optional<Page> indexedPage(RangeRequest request, Deadline deadline) {
     SegmentIndex index = new SegmentIndex(Relation.of(request.table().table(), request.space()));
     KeyRange.Segment segment = request.range().segment();
     if (segment == null
         || !reader.readFenced(List.of(request.table()), index::isComplete, deadline)) {
-      return null;
+      return Optional.empty();
     }
-    return page(request, SegmentIndexer.buckets(segment), deadline);
+    return Optional.of(page(request, SegmentIndexer.buckets(segment), deadline));
   }
 
   /** Reads through the given buckets of the segment index or, if they are null, the key index. */

@@ -78,7 +78,7 @@ final class RangeRouter {
   }
 
   /** Starts reading a page of a segment through its index, without blocking. */
-  CompletionStage<Page> readIndexed(RangeRequest request, Deadline deadline) {
+  CompletionStage<Optional<Page>> readIndexed(RangeRequest request, Deadline deadline) {
     return calls.submit(
         deadline, () -> bulk.call(deadline, () -> reader().indexedPage(request, deadline)));
   }

@@ -39,19 +39,17 @@ final class RangeReads {
   /** Reads a page of a segment through its index. Returns empty unless that is complete. */
   Optional<Page> indexedPage(Connection connection, RangeRequest request) throws SQLException {
     return reads.withRevisionCheck(
-        connection,
-        List.of(request.table()),
-        () -> Optional.ofNullable(scanIndex(connection, request)));
+        connection, List.of(request.table()), () -> scanIndex(connection, request));
   }
 
-  private @Nullable Page scanIndex(Connection connection, RangeRequest request)
+  private Optional<Page> scanIndex(Connection connection, RangeRequest request)
       throws SQLException {
     TableRow row = reads.row(request.table());
     Relation relation = row.relation(request.space());
     SegmentIndex index = new SegmentIndex(relation.name());
     KeyRange.Segment segment = request.range().segment();
     if (segment == null || !index.isComplete(connection)) {
-      return null;
+      return Optional.empty();
     }
     int[] buckets = SegmentIndexer.buckets(segment);
     ByteBuffer bucketBytes = ByteBuffer.allocate(buckets.length);
@@ -60,7 +58,7 @@ final class RangeReads {
         connection.prepare(select(request.fetch()) + index.from(buckets.length));
     Bounds.of(relation, request.range()).bind(select);
     select.setBytes(4, bucketBytes.array());
-    return read(select, row, relation, request);
+    return Optional.of(read(select, row, relation, request));
   }
 
   private static String select(Fetch fetch) {

@@ -185,10 +185,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
     return segments.read(
         request,
         deadline,
-        () ->
-            database
-                .submitRangeRead(c -> ranges.indexedPage(c, request), deadline)
-                .thenApply(page -> page.orElse(null)),
+        () -> database.submitRangeRead(c -> ranges.indexedPage(c, request), deadline),
         () -> database.submitRangeRead(c -> ranges.page(c, request), deadline));
   }
 

@@ -10,6 +10,7 @@ import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,13 +85,13 @@ public final class SegmentIndexer implements AutoCloseable {
   /**
    * Reads a page of any range.
    *
-   * @param indexed reads a segment through the index; yields null unless the index is complete
+   * @param indexed reads a segment through the index; yields empty unless the index is complete
    * @param plain reads the range without the index
    */
   public CompletionStage<Page> read(
       RangeRequest request,
       Deadline deadline,
-      Supplier<CompletionStage<@Nullable Page>> indexed,
+      Supplier<CompletionStage<Optional<Page>>> indexed,
       Supplier<CompletionStage<Page>> plain) {
     KeyRange.Segment segment = request.range().segment();
     if (segment == null
@@ -110,9 +110,9 @@ public final class SegmentIndexer implements AutoCloseable {
                         .thenCompose(orElse(plain))));
   }
 
-  private static Function<@Nullable Page, CompletionStage<Page>> orElse(
+  private static Function<Optional<Page>, CompletionStage<Page>> orElse(
       Supplier<CompletionStage<Page>> alternative) {
-    return page -> page == null ? alternative.get() : Stages.completed(page);
+    return page -> page.isEmpty() ? alternative.get() : Stages.completed(page.get());
   }
 
   /** Starts a build if there is none, and waits for at most half of the remaining time. */
