@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -185,64 +186,65 @@ final class BundleInstaller {
   /**
    * Installs or updates a bundle from a jar in {@code deploy/}.
    *
-   * @return null if the same content is already installed
+   * @return empty if the same content is already installed
    */
-  @Nullable PluginChange deploy(Path file)
+  Optional<PluginChange> deploy(Path file)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     jars.folders().deploy().requireSafePermissions(file);
     PluginJar jar = jars.copyTrusted(file);
     Bundle installed = framework.find(jar.symbolicName());
     if (installed == null) {
-      return install(jar);
+      return Optional.of(install(jar));
     }
     if (jars.isInstalled(installed, jar)) {
       // Keep the copy for a later rollback.
       jars.setInstalled(installed, jar);
       jars.deleteIfDuplicate(file, jar.symbolicName());
-      return null;
+      return Optional.empty();
     }
-    return update(jar, false, null);
+    return Optional.of(update(jar, false, null));
   }
 
   /**
    * Handles the removal of a jar from {@code deploy/} as a restart would: reverts to the shipped
    * bundle, or uninstalls if there is none.
    *
-   * @return null if there was nothing to do
+   * @return empty if there was nothing to do
    */
-  @Nullable PluginChange undeploy(String symbolicName)
+  Optional<PluginChange> undeploy(String symbolicName)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     Bundle bundle = framework.find(symbolicName);
     if (bundle == null) {
-      return null;
+      return Optional.empty();
     }
     Path shipped = jars.shipped(symbolicName);
     if (shipped == null) {
-      return uninstall(bundle, false, false);
+      return Optional.of(uninstall(bundle, false, false));
     }
     PluginJar jar = jars.copy(shipped);
     if (jars.isInstalled(bundle, jar)) {
       jars.delete(jar.file());
-      return null;
+      return Optional.empty();
     }
-    return deleteCopyIfUnused(
-        jar,
-        () -> {
-          requireNoDataLoss(bundle, false, "an update loses them permanently");
-          return replace(jar, bundle);
-        });
+    return Optional.of(
+        deleteCopyIfUnused(
+            jar,
+            () -> {
+              requireNoDataLoss(bundle, false, "an update loses them permanently");
+              return replace(jar, bundle);
+            }));
   }
 
   /**
    * Writes the running version back to {@code deploy/}, after the operator deleted a rejected jar
    * that had overwritten it.
    *
-   * @return null if the bundle is no longer installed
+   * @return empty if the bundle is no longer installed
    */
-  @Nullable PluginChange restoreJar(String symbolicName) throws RejectedJarException, IOException {
+  Optional<PluginChange> restoreJar(String symbolicName) throws RejectedJarException, IOException {
     Bundle bundle = framework.find(symbolicName);
     if (bundle == null) {
-      return null;
+      return Optional.empty();
     }
     PluginJar jar = jars.installedJar(bundle);
     JarStore.Staged staged = jars.stage(jar);
@@ -251,11 +253,12 @@ final class BundleInstaller {
     } finally {
       jars.delete(staged.temporary());
     }
-    return change(
-        jar,
-        jar.version().toString(),
-        lifecycle.serving(bundle),
-        "It is still running, and its jar was restored to deploy/.");
+    return Optional.of(
+        change(
+            jar,
+            jar.version().toString(),
+            lifecycle.serving(bundle),
+            "It is still running, and its jar was restored to deploy/."));
   }
 
   private void requireUpdatable(PluginJar jar, boolean discard, @Nullable Bundle expected)

@@ -115,7 +115,7 @@ public final class PluginManager implements Plugins {
     public String onAdded(Path jar) {
       return apply(
           "deploy/" + jar.getFileName() + " was added",
-          () -> Optional.ofNullable(installer.deploy(jar)),
+          () -> installer.deploy(jar),
           " Remove the jar from deploy/: the next server start would load it or fail.");
     }
 
@@ -123,7 +123,7 @@ public final class PluginManager implements Plugins {
     public String onRejectedRemoved(String symbolicName) {
       return apply(
           "the rejected jar of " + symbolicName + " was removed from deploy/",
-          () -> Optional.ofNullable(installer.restoreJar(symbolicName)),
+          () -> installer.restoreJar(symbolicName),
           " The bundle keeps running until the server stops.");
     }
 
@@ -131,24 +131,25 @@ public final class PluginManager implements Plugins {
     public String onRemoved(String symbolicName) {
       return apply(
           "the jar of " + symbolicName + " was removed from deploy/",
-          () -> Optional.ofNullable(installer.undeploy(symbolicName)),
+          () -> installer.undeploy(symbolicName),
           " The bundle keeps running until the server stops.");
     }
 
     private String apply(
         String description, Action<Optional<PluginChange>> action, String consequence) {
       try {
-        PluginChange change =
-            runExclusively("Deploy: " + description, action, result -> result).orElse(null);
-        if (change != null) {
-          String versions = " '" + change.before() + "' to '" + change.after() + "' ";
-          audit(description, Result.DONE, (change.bundle() + versions + change.note()).strip());
-        }
+        runPossibleChange("Deploy: " + description, action)
+            .ifPresent(change -> audit(description, Result.DONE, describe(change)));
         return "";
       } catch (AdminException e) {
         audit(description, Result.FAILED, Failures.message(e));
         return e.getMessage() + consequence;
       }
+    }
+
+    private static String describe(PluginChange change) {
+      String versions = " '" + change.before() + "' to '" + change.after() + "' ";
+      return (change.bundle() + versions + change.note()).strip();
     }
 
     private static void audit(String description, Result result, String detail) {
@@ -174,6 +175,11 @@ public final class PluginManager implements Plugins {
   @FunctionalInterface
   private interface Action<T> {
     T run() throws RejectedJarException, BundleException, InterruptedException, IOException;
+  }
+
+  @FunctionalInterface
+  private interface VoidAction {
+    void run() throws InterruptedException;
   }
 
   private void acquireLock() {
@@ -219,9 +225,25 @@ public final class PluginManager implements Plugins {
     return runExclusively(title, action, Optional::of);
   }
 
+  /** Runs an action that returns its change, or empty if it has made none. */
+  private Optional<PluginChange> runPossibleChange(
+      String title, Action<Optional<PluginChange>> action) {
+    return runExclusively(title, action, Function.identity());
+  }
+
   /** Runs an action that installs, updates or removes nothing. */
   private <T> T runWithoutChange(String title, Action<T> action) {
     return runExclusively(title, action, result -> Optional.empty());
+  }
+
+  /** Like {@link #runWithoutChange}, without a result. */
+  private void runVoid(String title, VoidAction action) {
+    runPossibleChange(
+        title,
+        () -> {
+          action.run();
+          return Optional.empty();
+        });
   }
 
   private static <T> T runTranslatingErrors(Action<T> action) {
@@ -253,14 +275,7 @@ public final class PluginManager implements Plugins {
 
   @Override
   public void stop(String backend) {
-    BackendBundle unused =
-        runWithoutChange(
-            "Stop " + backend,
-            () -> {
-              BackendBundle found = find(backend);
-              installer.stop(found.bundle());
-              return found;
-            });
+    runVoid("Stop " + backend, () -> installer.stop(find(backend).bundle()));
   }
 
   @Override
