@@ -16,6 +16,9 @@ import org.osgi.service.component.annotations.Component;
  */
 @Component(property = {"hc.name=endpoint", "hc.tags=" + HealthMonitor.READY})
 public final class EndpointCheck implements HealthCheck {
+  /** The value of {@code stillpoint.http.status} while the endpoint accepts connections. */
+  private static final String STATUS_LISTENING = "LISTENING";
+
   private final BundleContext context;
 
   @Activate
@@ -30,7 +33,7 @@ public final class EndpointCheck implements HealthCheck {
       return new Result(CRITICAL, "The HTTP bundle is not running.");
     }
     // The console does not import the http bundle, whose Endpoint defines these properties.
-    if (!"LISTENING".equals(endpoint.getProperty("stillpoint.http.status"))) {
+    if (!STATUS_LISTENING.equals(endpoint.getProperty("stillpoint.http.status"))) {
       return new Result(CRITICAL, String.valueOf(endpoint.getProperty("stillpoint.http.reason")));
     }
     String detail = "Listening on " + endpoint.getProperty("stillpoint.http.address");

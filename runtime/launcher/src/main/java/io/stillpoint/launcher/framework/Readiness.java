@@ -187,27 +187,35 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private record State(ExitStatus status, boolean ready, String text) {}
 
   /**
-   * The values of the properties {@code stillpoint.status} and {@code stillpoint.http.status}. The
-   * launcher cannot load the types that define them.
+   * The values of {@code stillpoint.status}. The launcher cannot load the type that defines them.
    */
-  private enum Reported {
+  private enum InstanceStatus {
     CONNECTING,
     SERVING,
+    FAILED,
+    UNKNOWN;
+
+    /** An instance without the property is serving. */
+    static InstanceStatus of(ServiceReference<?> instance) {
+      Object value = instance.getProperty("stillpoint.status");
+      return value == null ? SERVING : named(value.toString(), values()).orElse(UNKNOWN);
+    }
+  }
+
+  /** The values of {@code stillpoint.http.status}, whose type the launcher cannot load either. */
+  private enum EndpointStatus {
     WAITING,
     LISTENING,
     FAILED,
     UNKNOWN;
 
-    static Reported read(ServiceReference<?> service, String property, Reported ifAbsent) {
-      Object value = service.getProperty(property);
-      if (value == null) {
-        return ifAbsent;
-      }
-      return Stream.of(values())
-          .filter(known -> known.name().equals(value.toString()))
-          .findAny()
-          .orElse(UNKNOWN);
+    static EndpointStatus of(ServiceReference<?> endpoint) {
+      return named(text(endpoint, "stillpoint.http.status"), values()).orElse(UNKNOWN);
     }
+  }
+
+  private static <E extends Enum<E>> Optional<E> named(String name, E[] constants) {
+    return Stream.of(constants).filter(constant -> constant.name().equals(name)).findAny();
   }
 
   private State storage() throws LaunchException {
@@ -225,14 +233,14 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
           false,
           name + ", which no backend has registered. " + missingHomeAdvice());
     }
-    Reported status = Reported.read(reference, "stillpoint.status", Reported.SERVING);
+    InstanceStatus status = InstanceStatus.of(reference);
     String reason = text(reference, "stillpoint.status.reason");
-    if (status == Reported.FAILED) {
+    if (status == InstanceStatus.FAILED) {
       throw new LaunchException(ExitStatus.STORAGE, name + " has failed: " + reason);
     }
     return new State(
         ExitStatus.STORAGE,
-        status == Reported.SERVING,
+        status == InstanceStatus.SERVING,
         name + ", which is " + status + withReason(reason));
   }
 
@@ -365,12 +373,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       return new State(
           ExitStatus.ENDPOINT, false, "the HTTP endpoint, which is not registered yet");
     }
-    Reported status = Reported.read(reference, "stillpoint.http.status", Reported.UNKNOWN);
+    EndpointStatus status = EndpointStatus.of(reference);
     String reason = text(reference, "stillpoint.http.reason");
-    if (status == Reported.FAILED) {
+    if (status == EndpointStatus.FAILED) {
       throw new LaunchException(ExitStatus.ENDPOINT, "the endpoint cannot listen: " + reason);
     }
-    return status == Reported.LISTENING
+    return status == EndpointStatus.LISTENING
         ? new State(ExitStatus.ENDPOINT, true, text(reference, "stillpoint.http.address"))
         : new State(
             ExitStatus.ENDPOINT,

@@ -60,6 +60,21 @@ final class InstanceUpdate implements AutoCloseable {
   /** Why the update has failed for good, or null. */
   private @Nullable String failure;
 
+  /** What a trial has shown so far. */
+  private sealed interface TrialResult {
+    /** The instance may move to the new settings. */
+    record Passed() implements TrialResult {}
+
+    /** It is too early to tell. */
+    record Pending() implements TrialResult {}
+
+    /** The trial has a problem that may still go away. */
+    record Blocked(String reason) implements TrialResult {}
+
+    /** The settings are wrong, and the update has failed for good. */
+    record Rejected(String reason) implements TrialResult {}
+  }
+
   InstanceUpdate(
       Configurations configurations,
       InstanceControl engine,
@@ -103,9 +118,16 @@ final class InstanceUpdate implements AutoCloseable {
         trial = configurations.startTrial(file, !connects);
         trialConnects = connects;
       }
-      Optional<String> obstacle = checkTrial(trial);
-      if (obstacle.isPresent()) {
-        return obstacle.filter(text -> !text.isEmpty());
+      TrialResult result = checkTrial(trial);
+      if (result instanceof TrialResult.Pending) {
+        return Optional.empty();
+      }
+      if (result instanceof TrialResult.Blocked blocked) {
+        return Optional.of(blocked.reason());
+      }
+      if (result instanceof TrialResult.Rejected rejected) {
+        fail(rejected.reason());
+        return Optional.of(rejected.reason());
       }
     }
     close();
@@ -119,24 +141,25 @@ final class InstanceUpdate implements AutoCloseable {
     return Optional.ofNullable(failure);
   }
 
-  /** Returns empty if the trial has passed, and otherwise the reason, which may be blank. */
-  private Optional<String> checkTrial(Configuration trial) throws IOException {
+  private TrialResult checkTrial(Configuration trial) {
     String filter = "(" + Constants.SERVICE_PID + "=" + trial.getPid() + ")";
     ServiceReference<StorageEngine> storage =
         configurations.services(StorageEngine.class, filter).stream().findAny().orElse(null);
     Optional<String> invalid = configurations.problem(trial.getPid());
     if (invalid.isPresent()) {
-      return fail(invalid.get());
+      return new TrialResult.Rejected(invalid.get());
     }
     if (storage != null && !trialConnects) {
-      return Optional.empty();
+      return new TrialResult.Passed();
     }
     if (storage == null || !text(storage, BackendProperties.STATUS).matches("SERVING|")) {
       String reason = storage == null ? "" : text(storage, BackendProperties.STATUS_REASON);
-      return Optional.of(
-          reason.isEmpty() && quiet.hasPassed()
-              ? "The new settings are still being tried."
-              : reason);
+      if (!reason.isEmpty()) {
+        return new TrialResult.Blocked(reason);
+      }
+      return quiet.hasPassed()
+          ? new TrialResult.Blocked("The new settings are still being tried.")
+          : new TrialResult.Pending();
     }
     Optional<ServiceReference<CoordinationStore>> store =
         configurations.services(CoordinationStore.class, filter).stream().findAny();
@@ -147,9 +170,11 @@ final class InstanceUpdate implements AutoCloseable {
               text(storage, IdentityFile.LOCATION),
               configurations.context().getService(storage),
               store.map(configurations.context()::getService).orElse(null));
-      return refusal.isPresent() ? fail(refusal.get()) : refusal;
+      return refusal.isPresent()
+          ? new TrialResult.Rejected(refusal.get())
+          : new TrialResult.Passed();
     } catch (AdminException e) {
-      return Optional.of("The database cannot be verified yet: " + e.getMessage());
+      return new TrialResult.Blocked("The database cannot be verified yet: " + e.getMessage());
     } finally {
       configurations.context().ungetService(storage);
       store.ifPresent(configurations.context()::ungetService);
@@ -242,10 +267,9 @@ final class InstanceUpdate implements AutoCloseable {
         .isPresent();
   }
 
-  private Optional<String> fail(String problem) throws IOException {
+  private void fail(String problem) throws IOException {
     failure = problem;
     close();
-    return Optional.of(problem);
   }
 
   private static String text(ServiceReference<?> service, String property) {
