@@ -7,6 +7,7 @@ import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent.Result;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
@@ -54,29 +56,53 @@ public final class RecoveryApi {
 
   /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
   Object run(Actor operator, String action, JsonNode body) {
-    List<String> arguments = new ArrayList<>();
-    for (String option : List.of("account", "name", "on", "time")) {
-      if (!body.path(option).asText("").isEmpty()) {
-        arguments.add("--" + option + "=" + word(body.path(option)));
-      }
-    }
-    if (body.path("archive").booleanValue()) {
-      arguments.add("--archive");
-    }
-    if (!action.equals("job:cancel")) {
-      arguments.add("--no-wait");
-    }
-    // A table's name may begin with a hyphen.
-    arguments.add("--");
-    body.path("operands")
-        .forEach(
-            operand -> arguments.add(action.equals("job:cancel") ? jobId(operand) : word(operand)));
     return switch (action) {
-      case "backup:create", "backup:restore", "table:verify", "job:cancel" ->
-          Map.of("output", shell.executeAs(operator, action, arguments.toArray(String[]::new)));
+      case "backup:create", "backup:restore", "table:verify" -> startJob(operator, action, body);
+      case "job:cancel" ->
+          runCommand(operator, action, options(body), operands(body, RecoveryApi::jobId));
       case "backup:verify" -> startVerification(operator, word(body.path("operands").path(0)));
       default -> throw HttpException.notFound();
     };
+  }
+
+  /** Runs a command that starts a job, and does not wait for the job. */
+  private Object startJob(Actor operator, String command, JsonNode body) {
+    List<String> options = new ArrayList<>(options(body));
+    options.add("--no-wait");
+    return runCommand(operator, command, options, operands(body, RecoveryApi::word));
+  }
+
+  private Object runCommand(
+      Actor operator, String command, List<String> options, List<String> operands) {
+    List<String> arguments = new ArrayList<>(options);
+    // A table's name may begin with a hyphen.
+    arguments.add("--");
+    arguments.addAll(operands);
+    return Map.of("output", shell.executeAs(operator, command, arguments.toArray(String[]::new)));
+  }
+
+  /** Translates the fields of a request into the shell's options. */
+  private static List<String> options(JsonNode body) {
+    List<String> options = new ArrayList<>();
+    for (String name : List.of("account", "name", "on", "time")) {
+      JsonNode value = body.path(name);
+      if (!value.asText("").isEmpty()) {
+        options.add("--" + name + "=" + word(value));
+      }
+    }
+    if (body.path("archive").booleanValue()) {
+      options.add("--archive");
+    }
+    return options;
+  }
+
+  /** Returns the request's operands, each checked by {@code validator}. */
+  private static List<String> operands(JsonNode body, Function<JsonNode, String> validator) {
+    List<String> operands = new ArrayList<>();
+    for (JsonNode operand : body.path("operands")) {
+      operands.add(validator.apply(operand));
+    }
+    return operands;
   }
 
   /** Returns a value that cannot look like several in the audit trail. */
@@ -89,7 +115,7 @@ public final class RecoveryApi {
 
   /** Like {@link #word}, but the ID of a job may contain slashes. */
   private static String jobId(JsonNode value) {
-    if (!value.asText().matches("[\\w./-]{1,400}")) {
+    if (!Jobs.ID_PATTERN.matcher(value.asText()).matches()) {
       throw new HttpException(400, "That is not the ID of a job.");
     }
     return value.asText();

@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Reports and cancels the jobs of all kinds and all servers. Methods block and throw {@link
@@ -9,6 +10,9 @@ import java.util.function.Predicate;
  */
 @org.osgi.annotation.versioning.ProviderType
 public interface Jobs {
+  /** Matches the ID of every job. Other text need not be looked up. */
+  Pattern ID_PATTERN = Pattern.compile("[\\w./-]{1,400}");
+
   /**
    * Returns the unfinished jobs, and those that finished in the last day if their kind keeps a
    * history. The oldest comes first.

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -41,9 +40,6 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
-
-  /** Keeps text that cannot be an ID away from the metadata store. */
-  private static final Pattern ID = Pattern.compile("[\\w./-]{1,400}");
 
   private final JobMonitor monitor;
 
@@ -207,7 +203,8 @@ public final class JobAdmin implements Jobs, MetricSource {
         return new LocalHandle(job);
       }
     }
-    if (ID.matcher(id).matches()) {
+    // Keep text that cannot be an ID away from the metadata store.
+    if (ID_PATTERN.matcher(id).matches()) {
       for (JobKind kind : monitor.kinds()) {
         Optional<Job> job = run(() -> monitor.find(kind.queueId(id))).map(JobReport::job);
         if (job.isPresent() && job.get().queue().equals(kind.queue())) {
