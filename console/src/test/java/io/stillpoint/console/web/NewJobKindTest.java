@@ -10,6 +10,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.console.TestShell;
+import io.stillpoint.console.command.ProgressBar;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobState;
@@ -29,8 +30,10 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import io.stillpoint.support.concurrent.Wait;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -163,6 +166,23 @@ class NewJobKindTest {
     kind.allowed = 10;
 
     shell.assertPrints("job:wait " + ID, "sheep/1 count Flock completed");
+  }
+
+  @Test
+  void progressNamesJobForInterruptedWait() {
+    List<String> shown = new ArrayList<>();
+    ProgressBar.setDisplay(
+        (percent, text) -> {
+          shown.add(text);
+          throw new IOException("the shell has closed");
+        });
+    try {
+      shell.assertFails("job:wait " + ID);
+    } finally {
+      ProgressBar.setDisplay(null);
+    }
+
+    assertTrue(shown.get(0).startsWith("Flock count (job sheep/1), counting: "), shown::toString);
   }
 
   @Test
