@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,19 @@ class CommandsTest {
   void reportsMissingEngine() {
     assertTrue(
         shell.assertFails("backend:list").getMessage().startsWith("The engine is not running"));
+  }
+
+  @Test
+  void namesOtherMissingProviders() {
+    Map.of(
+            "backend:uninstall sqlite", "The plugin manager is not running",
+            "console:revoke", "The admin listener is not running",
+            "health:check", "The health monitor is not running")
+        .forEach(
+            (line, expected) -> {
+              String message = shell.assertFails(line).getMessage();
+              assertTrue(message.startsWith(expected), message);
+            });
   }
 
   @Test

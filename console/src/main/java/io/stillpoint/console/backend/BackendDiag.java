@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
@@ -61,7 +62,8 @@ public final class BackendDiag extends ReadOnlyCommand {
         require(backendService).list().stream()
             .filter(row -> row.instance().equals(instance))
             .toList();
-    return output.render(diagnose(require(bundleService), registered), BackendDiag::format);
+    return output.render(
+        diagnose(require(bundleService, PLUGIN_MANAGER), registered), BackendDiag::format);
   }
 
   /** {@code registered} has several elements if several services claim the instance name. */

@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
@@ -33,6 +34,7 @@ public final class BackendInstall extends ShellCommand {
 
   @Override
   protected String execute() {
-    return PluginChangeFormatter.renderOrFail(require(pluginService).install(jar), output);
+    return PluginChangeFormatter.renderOrFail(
+        require(pluginService, PLUGIN_MANAGER).install(jar), output);
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
@@ -72,7 +73,7 @@ public final class BackendQuarantine extends ShellCommand {
       String cause = "The instance " + entry.cause() + ".";
       rows.add(new Row(entry.instance(), state, entry.failures(), entry.remaining(), cause));
     }
-    for (RejectedFile file : require(pluginService).rejectedFiles()) {
+    for (RejectedFile file : require(pluginService, PLUGIN_MANAGER).rejectedFiles()) {
       rows.add(new Row("deploy/" + file.name(), State.REJECTED, 1, Duration.ZERO, file.reason()));
     }
     return output.render(rows, BackendQuarantine::format);

@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
@@ -42,11 +43,12 @@ public final class BackendStart extends ShellCommand {
 
   @Override
   protected String execute() {
-    BackendBundles bundles = require(bundleService);
+    BackendBundles bundles = require(bundleService, PLUGIN_MANAGER);
     BackendBundle backend = Instances.requireBundle(bundles, name);
     String action =
         backend.isActive() ? backend.title() + " is already running" : "Started " + backend.title();
-    List<String> pending = backend.isActive() ? List.of() : require(pluginService).start(name);
+    List<String> pending =
+        backend.isActive() ? List.of() : require(pluginService, PLUGIN_MANAGER).start(name);
     if (!pending.isEmpty()) {
       throw CommandException.failed(
           "%s, but these instances are not serving yet: %s. Run backend:diag %s."

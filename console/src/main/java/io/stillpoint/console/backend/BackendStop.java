@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
@@ -53,7 +54,7 @@ public final class BackendStop extends ShellCommand {
 
   @Override
   protected String execute() {
-    BackendBundle backend = Instances.requireBundle(require(bundleService), name);
+    BackendBundle backend = Instances.requireBundle(require(bundleService, PLUGIN_MANAGER), name);
     if (!backend.isActive()) {
       throw CommandException.failed(
           "Cannot stop " + name + ": its bundle is " + backend.state() + ".");
@@ -65,7 +66,7 @@ public final class BackendStop extends ShellCommand {
     List<String> names = Instances.names(instances);
     String affected = "Instances: " + Formats.names(names) + ". Tables: " + tablesOn(names) + ".";
     requireConfirmation(instances, affected);
-    require(pluginService).stop(name);
+    require(pluginService, PLUGIN_MANAGER).stop(name);
     return output.render(
         new Result(backend.title(), backend.backend(), names),
         result ->

@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
@@ -40,7 +41,7 @@ public final class BackendUninstall extends ShellCommand {
   @Override
   protected String execute() {
     return output.render(
-        require(pluginService).uninstall(backend, discard, allowHome),
+        require(pluginService, PLUGIN_MANAGER).uninstall(backend, discard, allowHome),
         PluginChangeFormatter::format);
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
@@ -41,7 +42,7 @@ public final class BackendUpdate extends ShellCommand {
 
   @Override
   protected String execute() {
-    Plugins plugins = require(pluginService);
+    Plugins plugins = require(pluginService, PLUGIN_MANAGER);
     PluginChange change =
         backendOrJar.contains("/")
             ? plugins.update(Path.of(backendOrJar), discard)

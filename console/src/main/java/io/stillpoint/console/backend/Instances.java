@@ -1,5 +1,6 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
@@ -30,7 +31,7 @@ public final class Instances {
   /** Returns all registered or configured instances, ordered by name. */
   public List<BackendSummary> list() {
     List<BackendSummary> registered = require(backendService).list();
-    BackendBundles bundles = require(bundleService);
+    BackendBundles bundles = require(bundleService, PLUGIN_MANAGER);
     List<BackendSummary> rows = new ArrayList<>();
     for (BackendBundle backend : bundles.all()) {
       for (ConfiguredInstance configured : bundles.configured(backend)) {

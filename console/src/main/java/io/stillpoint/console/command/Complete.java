@@ -1,5 +1,6 @@
 package io.stillpoint.console.command;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.backup.admin.Backups;
@@ -112,7 +113,7 @@ public final class Complete extends ReadOnlyCommand {
         case "TABLE" -> require(tableService).names();
         case "INSTANCE" ->
             require(backendService).list().stream().map(BackendSummary::instance).toList();
-        case "BACKEND" -> require(bundleService).backends();
+        case "BACKEND" -> require(bundleService, PLUGIN_MANAGER).backends();
         case "BACKUP" -> require(backupService).list().stream().map(backup -> backup.id()).toList();
         case "JOB" ->
             require(jobService).list().stream()

@@ -1,5 +1,6 @@
 package io.stillpoint.console.contract;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.backend.Instances;
@@ -79,7 +80,7 @@ public final class ContractRun extends ShellCommand {
 
   /** Returns the instance's configuration as environment variables for the TCK. */
   private Map<String, String> connectionSettings(String instance) {
-    BackendBundles bundles = require(bundleService);
+    BackendBundles bundles = require(bundleService, PLUGIN_MANAGER);
     Map<String, String> configuration =
         bundles
             .settings(Instances.requireBundle(bundles, "postgres"), instance)

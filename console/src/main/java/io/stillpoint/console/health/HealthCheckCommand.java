@@ -1,5 +1,6 @@
 package io.stillpoint.console.health;
 
+import static io.stillpoint.console.command.Services.Provider.HEALTH_MONITOR;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandException;
@@ -31,7 +32,7 @@ public final class HealthCheckCommand extends ReadOnlyCommand {
 
   @Override
   protected String execute() {
-    List<CheckResult> results = require(healthService).checkAll();
+    List<CheckResult> results = require(healthService, HEALTH_MONITOR).checkAll();
     String report = output.render(results, HealthCheckCommand::format);
     long problems = results.stream().filter(result -> !result.ok()).count();
     if (problems > 0) {

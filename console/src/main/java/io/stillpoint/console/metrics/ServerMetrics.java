@@ -1,5 +1,7 @@
 package io.stillpoint.console.metrics;
 
+import static io.stillpoint.console.command.Services.Provider.HEALTH_MONITOR;
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.api.storage.Gauge;
@@ -95,7 +97,7 @@ public final class ServerMetrics {
             "configuration_problems",
             "Files in etc/ that are not fully in effect",
             Map.of(),
-            require(configurationService).problems().size()));
+            require(configurationService, PLUGIN_MANAGER).problems().size()));
   }
 
   List<Metric> poller() {
@@ -163,7 +165,7 @@ public final class ServerMetrics {
 
   List<Metric> health() {
     Map<String, Integer> worst = new TreeMap<>();
-    require(healthService)
+    require(healthService, HEALTH_MONITOR)
         .recentResults()
         .forEach(result -> worst.merge(result.check(), result.status().level(), Math::max));
     return worst.entrySet().stream()

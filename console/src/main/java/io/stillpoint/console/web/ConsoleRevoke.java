@@ -1,5 +1,6 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.Provider.ADMIN_LISTENER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
@@ -21,7 +22,7 @@ public final class ConsoleRevoke extends ShellCommand {
   @Override
   protected String execute() {
     return "Ended "
-        + Formats.count(require(listenerService).sessions().revokeAll(), "session")
+        + Formats.count(require(listenerService, ADMIN_LISTENER).sessions().revokeAll(), "session")
         + ".";
   }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.Provider.ADMIN_LISTENER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
@@ -30,7 +31,7 @@ public final class ConsoleToken extends ShellCommand {
 
   @Override
   protected String execute() {
-    AdminListener listener = require(listenerService);
+    AdminListener listener = require(listenerService, ADMIN_LISTENER);
     return output.render(
         new Issued(listener.address(), listener.sessions().issueToken(Shell.user())),
         issued ->

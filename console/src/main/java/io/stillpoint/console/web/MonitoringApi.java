@@ -1,5 +1,7 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.Provider.HEALTH_MONITOR;
+import static io.stillpoint.console.command.Services.Provider.METRICS_COLLECTOR;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.health.CheckResult;
@@ -22,12 +24,12 @@ public final class MonitoringApi {
 
   /** Runs the health checks that have a tag. */
   List<CheckResult> checkHealth(String tag) {
-    return require(healthService).checkTagged(tag);
+    return require(healthService, HEALTH_MONITOR).checkTagged(tag);
   }
 
   /** Returns all metrics in the format {@link PrometheusFormat#CONTENT_TYPE}. */
   byte[] scrape() throws IOException {
     return PrometheusFormat.write(
-        statisticsService.orElse(null), require(metricsService).collectAll());
+        statisticsService.orElse(null), require(metricsService, METRICS_COLLECTOR).collectAll());
   }
 }

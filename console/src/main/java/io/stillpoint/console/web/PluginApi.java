@@ -1,5 +1,6 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -62,7 +63,7 @@ public final class PluginApi {
 
   /** Returns the status under the default settings. */
   Status status() {
-    Plugins plugins = require(pluginService);
+    Plugins plugins = require(pluginService, PLUGIN_MANAGER);
     return new Status(
         plugins.installed(),
         plugins.activity(),
@@ -73,7 +74,7 @@ public final class PluginApi {
   }
 
   private boolean mayUploadByDefault() {
-    return require(pluginService).trust() == TrustMode.SIGNED;
+    return require(pluginService, PLUGIN_MANAGER).trust() == TrustMode.SIGNED;
   }
 
   /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
@@ -144,7 +145,7 @@ public final class PluginApi {
         operator,
         "upload",
         file.getFileName() + " sha256=" + jar.sha256(),
-        () -> new Inspected(require(pluginService).inspect(file), jar.sha256()));
+        () -> new Inspected(require(pluginService, PLUGIN_MANAGER).inspect(file), jar.sha256()));
   }
 
   private Object apply(Actor operator, String action, JarUpload jar, JsonNode body) {

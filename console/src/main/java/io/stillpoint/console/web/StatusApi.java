@@ -1,5 +1,7 @@
 package io.stillpoint.console.web;
 
+import static io.stillpoint.console.command.Services.Provider.HEALTH_MONITOR;
+import static io.stillpoint.console.command.Services.Provider.METRICS_COLLECTOR;
 import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -194,8 +196,8 @@ public final class StatusApi {
       case "servers" -> KnownServers.read(require(serverService));
       case "migrations" -> require(migrationService).list();
       case "archives" -> require(disasterRecoveryService).archivedTables();
-      case "health" -> require(healthService).recentResults();
-      case "metrics" -> require(metricsService).collectContributed();
+      case "health" -> require(healthService, HEALTH_MONITOR).recentResults();
+      case "metrics" -> require(metricsService, METRICS_COLLECTOR).collectContributed();
       default -> throw new IllegalArgumentException(resource);
     };
   }
