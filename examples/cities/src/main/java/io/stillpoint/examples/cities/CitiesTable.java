@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -177,7 +178,7 @@ public final class CitiesTable {
                             ":r", AttributeValue.fromS(admin1 + "#"))))
         .items()
         .stream()
-        .map(item -> item.get("name").s())
+        .map(item -> string(item, "name"))
         .toList();
   }
 
@@ -196,7 +197,7 @@ public final class CitiesTable {
         .searchResults()
         .stream()
         .map(
-            result -> new Neighbor(result.item().get("name").s(), Place.kilometers(result.score())))
+            result -> new Neighbor(string(result.item(), "name"), Place.kilometers(result.score())))
         .toList();
   }
 
@@ -219,9 +220,13 @@ public final class CitiesTable {
       QueryResponse response = client.query(page.build());
       response
           .items()
-          .forEach(item -> places.add(item.get("country").s() + "#" + item.get("place").s()));
+          .forEach(item -> places.add(string(item, "country") + "#" + string(item, "place")));
       start = response.lastEvaluatedKey();
     } while (!start.isEmpty());
     return places;
+  }
+
+  private static String string(Map<String, AttributeValue> item, String attribute) {
+    return Objects.requireNonNull(item.get(attribute), attribute).s();
   }
 }

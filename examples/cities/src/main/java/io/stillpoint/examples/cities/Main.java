@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,11 +26,11 @@ public final class Main implements Callable<Integer> {
   private static final String TABLE = "Cities";
   private static final int NEIGHBORS = 6;
 
-  @Option(names = "--endpoint", paramLabel = "URL", defaultValue = "http://127.0.0.1:8000")
-  private String endpoint;
+  @Option(names = "--endpoint", paramLabel = "URL")
+  private String endpoint = "http://127.0.0.1:8000";
 
   @Option(names = "--file", paramLabel = "cities.json.gz", description = "Default: the sample.")
-  private Path file;
+  private @Nullable Path file;
 
   private Main() {}
 
@@ -119,11 +120,12 @@ public final class Main implements Callable<Integer> {
                 Collectors.groupingBy(
                     place -> List.of(place.country(), place.admin1()),
                     Collectors.mapping(Place::name, Collectors.toList())));
-    List<String> region = largest(regions);
+    Map.Entry<List<String>, List<String>> largestRegion = largest(regions);
+    List<String> region = largestRegion.getKey();
     matches &=
         check(
             "places in " + region,
-            regions.get(region).stream().sorted().toList(),
+            largestRegion.getValue().stream().sorted().toList(),
             table.namesInRegion(region.get(0), region.get(1)).stream().sorted().toList());
 
     Map<String, List<String>> names =
@@ -133,10 +135,12 @@ public final class Main implements Callable<Integer> {
                     Place::name,
                     Collectors.mapping(
                         place -> place.country() + "#" + place.key(), Collectors.toList())));
-    String name = largest(names);
+    Map.Entry<String, List<String>> mostFrequent = largest(names);
+    String name = mostFrequent.getKey();
     List<String> found = table.findByName(name, 7);
     matches &= check("distinct places named " + name, found.size(), new HashSet<>(found).size());
-    matches &= check("places named " + name, new HashSet<>(names.get(name)), new HashSet<>(found));
+    matches &=
+        check("places named " + name, new HashSet<>(mostFrequent.getValue()), new HashSet<>(found));
     return matches;
   }
 
@@ -156,11 +160,10 @@ public final class Main implements Callable<Integer> {
     return check("places nearest to " + center.name(), expected.length, correct);
   }
 
-  private static <K, V> K largest(Map<K, List<V>> groups) {
+  private static <K, V> Map.Entry<K, List<V>> largest(Map<K, List<V>> groups) {
     return groups.entrySet().stream()
         .max(Map.Entry.comparingByValue((a, b) -> Integer.compare(a.size(), b.size())))
-        .orElseThrow()
-        .getKey();
+        .orElseThrow();
   }
 
   private static boolean check(String label, Object expected, Object actual) {

@@ -41,14 +41,22 @@ public final class Places {
         }
         places.add(
             new Place(
-                fields.get("name"),
-                fields.get("lat"),
-                fields.get("lng"),
-                fields.get("country"),
-                fields.get("admin1"),
-                fields.get("admin2")));
+                field(fields, "name"),
+                field(fields, "lat"),
+                field(fields, "lng"),
+                field(fields, "country"),
+                field(fields, "admin1"),
+                field(fields, "admin2")));
       }
     }
     return places;
+  }
+
+  private static String field(Map<String, String> fields, String name) throws IOException {
+    String value = fields.get(name);
+    if (value == null) {
+      throw new IOException("a place has no text field '" + name + "'");
+    }
+    return value;
   }
 }
