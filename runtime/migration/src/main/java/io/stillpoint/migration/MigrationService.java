@@ -135,14 +135,12 @@ public final class MigrationService implements Migrations, AutoCloseable {
   @Override
   public List<Summary> list() {
     UnavailableInstances unavailable = new UnavailableInstances(context.host().clock());
-    return run(() -> monitor.unfinished(MigrationJobs.QUEUE)).stream()
-        .flatMap(
-            report ->
-                jobs
-                    .reporter
-                    .summarize(Target.of(report.job()), Optional.of(report), unavailable)
-                    .stream())
-        .toList();
+    List<Summary> summaries = new ArrayList<>();
+    for (JobReport report : run(() -> monitor.unfinished(MigrationJobs.QUEUE))) {
+      Target target = Target.of(report.job());
+      jobs.reporter.summarize(target, Optional.of(report), unavailable).ifPresent(summaries::add);
+    }
+    return List.copyOf(summaries);
   }
 
   @Override

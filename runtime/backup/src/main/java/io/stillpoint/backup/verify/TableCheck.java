@@ -1,6 +1,5 @@
 package io.stillpoint.backup.verify;
 
-
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
