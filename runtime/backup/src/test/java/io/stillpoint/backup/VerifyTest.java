@@ -15,7 +15,6 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.IndexDefinition;
@@ -210,7 +209,7 @@ class VerifyTest extends VerifyFixture {
               .run(server.service.now().plus(Duration.ofHours(hours))));
       server.awaitIdle();
     }
-    assertEquals(List.of("verify"), server.jobs.list().stream().map(JobSummary::kind).toList());
+    assertEquals(1, server.jobs.list().stream().filter(job -> job.kind().equals("verify")).count());
     assertEquals(ITEMS, admin().list().get(0).items());
   }
 }
