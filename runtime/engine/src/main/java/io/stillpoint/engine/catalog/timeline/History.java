@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * An instance's identity, its timelines and its latest stamp. The database holds one copy, and the
  * metadata store registers another.
  *
- * <p>A server stamps a database only while it has exactly the registered stamp. A copy can
- * therefore get one stamp ahead of its original's last common one, but no further.
+ * <p>A stamp is a number that servers write to the database from time to time, and then register.
+ * They stamp a database only while it has exactly the registered stamp. If a database and its copy
+ * both have stamp 7, each may get a stamp 8. But only one of those is registered, and the other
+ * database is never stamped again.
  *
  * @param identity random; stays the same for as long as the metadata store knows the instance
  * @param timelines the last {@value #MAX_TIMELINES}, abandoned ones included. The last is the
@@ -92,26 +94,36 @@ public record History(
     Map<String, Long> latest = new HashMap<>(marks);
     latest.put(server, next.number());
     if (latest.size() > MAX_MARKS) {
-      latest.values().remove(Collections.min(latest.values()));
+      Long oldestMark = Collections.min(latest.values());
+      latest.values().remove(oldestMark);
     }
     return new History(identity, timelines, next, latest);
   }
 
   /**
-   * Returns whether a database with this history has received a stamp, or has since replaced it.
+   * Returns whether this history includes everything in an earlier one, or has a timeline that
+   * supersedes it. If not, the database was rolled back or is a copy.
    */
   public boolean continues(History earlier) {
     if (stamp.number() <= earlier.stamp.number()) {
+      // Not newer, so it must be at the very same point.
       return stamp.equals(earlier.stamp);
     }
-    return current().equals(earlier.current())
-        ? earlier.marks.entrySet().stream().allMatch(this::hasMark)
-        : knows(earlier.current().id());
+    if (current().equals(earlier.current())) {
+      // A higher number proves little: other servers may have stamped it since a rollback.
+      return earlier.marks.entrySet().stream().allMatch(this::hasMark);
+    }
+    return knows(earlier.current().id());
   }
 
   private boolean hasMark(Map.Entry<String, Long> mark) {
     Long own = marks.get(mark.getKey());
-    return own == null ? marks.size() == MAX_MARKS : own >= mark.getValue();
+    return own == null ? mayHaveEvictedMarks() : own >= mark.getValue();
+  }
+
+  /** If so, a missing mark is no evidence of a rollback. */
+  private boolean mayHaveEvictedMarks() {
+    return marks.size() == MAX_MARKS;
   }
 
   /**
@@ -122,9 +134,18 @@ public record History(
     if (!identity.equals(earlier.identity)) {
       return false;
     }
-    return current().equals(earlier.current())
-        ? !continues(earlier)
-        : !knows(earlier.current().id()) && timelines.size() < MAX_TIMELINES;
+    if (current().equals(earlier.current())) {
+      return !continues(earlier);
+    }
+    return !knows(earlier.current().id()) && !mayHaveEvictedTimelineOf(earlier);
+  }
+
+  /**
+   * If so, an unknown timeline is no evidence of a rollback. Stamp numbers grow from one timeline
+   * to the next, so a timeline can have been evicted only if this history has a higher one.
+   */
+  private boolean mayHaveEvictedTimelineOf(History earlier) {
+    return timelines.size() == MAX_TIMELINES && stamp.number() > earlier.stamp.number();
   }
 
   /**
@@ -135,14 +156,27 @@ public record History(
     Timeline timeline = current();
     if (timeline.equals(database.current())) {
       return false;
-    } else if (timeline.cause() == Cause.ROLLBACK && timeline.parent() == null) {
-      // The database was created empty, and the restore that it waited for has come after all.
+    }
+    boolean startedOnEmptyDatabase =
+        timeline.cause() == Cause.ROLLBACK && timeline.parent() == null;
+    if (startedOnEmptyDatabase) {
+      // An operator recreated the database, and has now restored a dump into it. Any timeline that
+      // the instance once had is a valid dump.
       return !knows(database.current().id());
     }
-    while (timeline != null && !database.current().id().equals(timeline.parent())) {
+    // Without such an ancestor, the database is on a branch that does not lead to the present.
+    return ancestorThatBranchedFrom(database.current())
+        .map(child -> database.stamp.number() > child.branchPoint())
+        .orElse(true);
+  }
+
+  /** Searches the current timeline and its ancestors for the direct child of a timeline. */
+  private Optional<Timeline> ancestorThatBranchedFrom(Timeline parent) {
+    Timeline timeline = current();
+    while (timeline != null && !parent.id().equals(timeline.parent())) {
       timeline = find(timeline.parent()).orElse(null);
     }
-    return timeline == null || database.stamp.number() > timeline.branchPoint();
+    return Optional.ofNullable(timeline);
   }
 
   /**
