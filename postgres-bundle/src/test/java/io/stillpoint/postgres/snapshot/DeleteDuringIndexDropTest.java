@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests deleting a table while the poller is dropping one of its former indexes. */
+@Tag("ci")
 class DeleteDuringIndexDropTest {
   private final FaultProxy proxy = new FaultProxy();
   private final TableFixture fixture =

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Tests that snapshots return keys in order even if the keys are longer than the indexed prefix.
  */
 @Tag("PG-10")
+@Tag("ci")
 class LongKeySnapshotTest {
   /** This partition key and 22 bytes of a sort key exactly fill the indexed prefix. */
   private static final Bytes PARTITION = Bytes.utf8("m".repeat(1000));

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that servers on one database notify each other of work before their next idle poll. */
+@Tag("ci")
 class OtherServersTest {
   private final TableFixture fixture = new TableFixture(StepListener.NONE, TestLayout.SHARED);
   private final DropFixture drops = new DropFixture(fixture);

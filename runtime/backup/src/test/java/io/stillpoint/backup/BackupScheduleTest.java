@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests schedules, retention and the validation of the configuration. */
+@Tag("ci")
 class BackupScheduleTest extends BackupFixture {
   @Test
   void backsUpOncePerPeriodAndKeepsNewest() throws IOException {

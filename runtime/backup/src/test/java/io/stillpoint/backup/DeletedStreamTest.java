@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a deleted table's stream stays readable for a day. */
 @Tag("DDB-6")
+@Tag("ci")
 class DeletedStreamTest extends BackupFixture {
   private static final String NAME = "{'TableName':'Music'}";
 

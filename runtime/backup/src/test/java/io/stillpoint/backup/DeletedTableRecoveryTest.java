@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests point-in-time recovery around DeleteTable and the reuse of a name. */
 @Tag("DDB-6")
+@Tag("ci")
 class DeletedTableRecoveryTest extends BackupFixture {
   private static final String NAME = "{'TableName':'Music'}";
   private static final String SYSTEM = "{'TableName':'Music','BackupType':'SYSTEM'}";

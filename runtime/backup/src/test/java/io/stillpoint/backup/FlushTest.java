@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that bulk loads are flushed before clients or operators see them as complete. */
 @Tag("BKP-4")
 @Tag("DDB-12")
+@Tag("ci")
 class FlushTest {
   private static final String NOTE = "The backend of 'local' does not implement flush";
 
