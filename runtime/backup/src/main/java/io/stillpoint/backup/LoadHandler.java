@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fills the table of a restore or import. The table stays CREATING, and so unreachable, until its
  * items and indexes are complete (BKP-4).
+ *
+ * <p>Each attempt passes through {@link #prepare}, {@link #verify}, {@link #load} and {@link
+ * #activate}. The job's status lets it skip the work of earlier attempts.
  */
 final class LoadHandler extends BackupJobHandler {
   /** How long the request may take to create the table after it has queued the job. */
@@ -42,15 +45,20 @@ final class LoadHandler extends BackupJobHandler {
   private final ItemSources sources;
   private final JobBudget.Claim claim;
   private final Countdown creationDeadline = context.host().clock().after(CREATION_TIMEOUT);
+
+  // Both are null until prepare has succeeded.
   private @Nullable TableData target;
   private @Nullable ItemSource source;
+
   private int verifiedParts;
+
+  /** Null until the whole source is verified. */
   private @Nullable SourceCursor cursor;
 
   /** The position before which the backend has acknowledged every item. */
   private SourceCursor.Checkpoint written = SourceCursor.Checkpoint.START;
 
-  /** The number of items that the table's watermark must cover. */
+  /** The item count of the last checkpoint. See {@link #raiseWatermark}. */
   private long loadedItems;
 
   private String warning = "";
@@ -74,15 +82,18 @@ final class LoadHandler extends BackupJobHandler {
     if (cursor == null) {
       return verify(source, target);
     }
+    // A resumed attempt first reads past the items that precede its checkpoint.
     return cursor.seek(Deadline.after(STEP_DURATION))
         ? load(source, cursor, target)
         : repeatedWork();
   }
 
+  /** Returns whether any server is still creating, updating or deleting the table. */
   private boolean hasActiveIntent() {
     return context.host().hasActiveIntent(job().table().id());
   }
 
+  /** Waits for the table and opens the source, unless an earlier attempt activated the table. */
   private Step prepare() {
     boolean creating = hasActiveIntent();
     LocatedTable table = context.locate(job().table()).orElse(null);
@@ -107,27 +118,34 @@ final class LoadHandler extends BackupJobHandler {
     }
     context.onStep().accept(BackupStep.TABLE_CREATED);
     source = sources.open(job());
-    if (status().fingerprint().isEmpty()) {
-      verifiedParts = status().verifiedParts();
-      save(
-          status().activity().phase() == Phase.VERIFYING
-              ? status()
-              : status()
-                  .withActivity(
-                      Activity.begin(Phase.VERIFYING, source.estimatedItems(), context.now())));
-    } else if (status().fingerprint().equals(source.fingerprint())) {
-      verifiedParts = source.parts();
-      save(status());
-    } else {
-      throw new BackupException(
-          "The source files changed while the job was interrupted. Start it again.");
-    }
-    // The save confirmed ownership after the table was read. A new revision now fences off earlier
-    // attempts.
+    resumeVerification(source);
+    // That confirmed ownership after the table was read. Storing the same definition gives the
+    // table a new revision, so the backend rejects the writes of earlier attempts.
     target = context.host().data(alter(table, table.definition()));
     return CONTINUE;
   }
 
+  /** Skips the parts that earlier attempts verified. Always saves, to confirm ownership. */
+  private void resumeVerification(ItemSource source) {
+    JobStatus next = status();
+    // The source's fingerprint is stored once all its parts are verified.
+    if (next.fingerprint().isEmpty()) {
+      verifiedParts = next.verifiedParts();
+      if (next.activity().phase() != Phase.VERIFYING) {
+        next =
+            next.withActivity(
+                Activity.begin(Phase.VERIFYING, source.estimatedItems(), context.now()));
+      }
+    } else if (next.fingerprint().equals(source.fingerprint())) {
+      verifiedParts = source.parts();
+    } else {
+      throw new BackupException(
+          "The source files changed while the job was interrupted. Start it again.");
+    }
+    save(next);
+  }
+
+  /** Checks the integrity of at least one more part. After the last, opens the cursor. */
   private Step verify(ItemSource source, TableData target) {
     Deadline until = Deadline.after(STEP_DURATION);
     if (!source.prepare(until)) {
@@ -140,6 +158,7 @@ final class LoadHandler extends BackupJobHandler {
         verifiedParts++;
       }
     } finally {
+      // Keep partial progress even after a failure. The fingerprint below records completion.
       if (verifiedParts > before && verifiedParts < source.parts()) {
         long items = source.estimatedItems() * verifiedParts / source.parts();
         save(
@@ -165,6 +184,7 @@ final class LoadHandler extends BackupJobHandler {
     return CONTINUE;
   }
 
+  /** Writes items until the next checkpoint. After the last item, activates the table. */
   private Step load(ItemSource source, SourceCursor cursor, TableData target) {
     // Unless keys repeat, an earlier attempt can only have written the same items.
     Sink sink =
@@ -184,9 +204,11 @@ final class LoadHandler extends BackupJobHandler {
     // Even without new items, because this checks that the table still has the earlier ones.
     checkpoint(target);
     context.onStep().accept(BackupStep.CHECKPOINTED);
-    if (!cursor.isExhausted()) {
-      return CONTINUE;
-    }
+    return cursor.isExhausted() ? activate(target) : CONTINUE;
+  }
+
+  /** Makes the table and its indexes ACTIVE, with any settings that the job has saved for it. */
+  private Step activate(TableData target) {
     flush(target.copy());
     save(status().withActivity(status().activity().in(Phase.ACTIVATING)));
     TableDefinition table = target.copy().definition();
@@ -209,6 +231,12 @@ final class LoadHandler extends BackupJobHandler {
   }
 
   private Step completeActivated() {
+    markRecovered();
+    return complete();
+  }
+
+  /** After a disaster recovery, marks the lost table as recovered. */
+  private void markRecovered() {
     job()
         .table()
         .setting(RestoreSummary.ORIGIN)
@@ -218,10 +246,12 @@ final class LoadHandler extends BackupJobHandler {
                     .host()
                     .metadata()
                     .add(RecoveredTable.COLLECTION, lost.toString(), Bytes.EMPTY));
-    return complete();
   }
 
-  /** An attempt that finds the table complete flushes again, because the result is not stored. */
+  /**
+   * Forces the loaded items to stable storage, and keeps a warning if the backend cannot confirm
+   * that. The warning is not stored, so an attempt that finds the table complete flushes again.
+   */
   private void flush(LocatedTable table) {
     warning = context.host().data(table).flush().note().orElse("");
   }
@@ -239,6 +269,10 @@ final class LoadHandler extends BackupJobHandler {
             .withCheckpoint(written, status().fingerprint()));
   }
 
+  /**
+   * Stores the item count in the table's own database. If the count found there is below that of
+   * the last checkpoint, which is in the metadata store, the database has lost commits.
+   */
   private void raiseWatermark(TableData target, long items) {
     Watermark watermark = target.watermark("restore", job().id());
     if (watermark.value() < loadedItems || !target.commit(List.of(watermark.raiseTo(items)))) {
@@ -261,7 +295,9 @@ final class LoadHandler extends BackupJobHandler {
     }
     Optional<LocatedTable> table = context.locate(job().table());
     if (table.isPresent() && table.get().definition().status() != TableStatus.CREATING) {
+      // An earlier attempt has activated the table, so the job completes after all.
       flush(table.get());
+      markRecovered();
       return false;
     }
     table.ifPresent(partial -> context.host().delete(partial));
