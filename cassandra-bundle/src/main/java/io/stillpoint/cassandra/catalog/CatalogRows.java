@@ -129,6 +129,11 @@ public final class CatalogRows {
         () -> database.retrying(deadline, () -> database.execute(request, deadline)));
   }
 
+  /**
+   * Finds out whether a request whose reply was lost has been applied, by sending it again. If the
+   * repeat is refused, either the original was applied or another server's change came first. The
+   * first row's value tells which, unless it is neither the old nor the new one.
+   */
   private boolean resolve(Request request, Update first, Deadline deadline) {
     try {
       if (database.retrying(deadline, () -> database.execute(request, deadline)).wasApplied()) {

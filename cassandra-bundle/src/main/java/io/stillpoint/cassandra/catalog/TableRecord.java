@@ -54,8 +54,8 @@ public record TableRecord(
   }
 
   private Space locate(int number) {
-    // The partition key of a token, and so of its dirty key, is the account, which all servers
-    // share.
+    // A client request token, and so its dirty key, has the account as its partition key. Placing
+    // them by their whole key keeps all servers from writing to one CQL partition.
     boolean hashesWholeKey =
         number == Spaces.TOKENS || (number == Spaces.DIRTY && spreadsDirtyKeys);
     return new Space(
@@ -67,6 +67,7 @@ public record TableRecord(
 
   /** Returns whether a row may belong to this table. */
   public boolean owns(RowKey row) {
+    // A space's ID is baseId plus a non-negative int. The sum may have wrapped around.
     return Long.compareUnsigned(row.partition().space() - baseId, Integer.MAX_VALUE) <= 0;
   }
 
@@ -111,6 +112,7 @@ public record TableRecord(
             .flag(pending)
             .number(dropAt)
             .number(changeId);
+    // A record that was stored without the last flag must encode to the same bytes again.
     return (spreadsDirtyKeys ? blob.flag(true) : blob).finish();
   }
 

@@ -23,6 +23,12 @@ import java.util.function.Predicate;
 /**
  * Provides atomic writes across partitions, committed reads and the revision fence. Methods block
  * unless they return a stage. Thread-safe.
+ *
+ * <p>A batch <em>locks</em> its rows and stores an {@link Intent}, the planned change, in each. It
+ * commits when its server adds it to a list in that server's {@link CommitRow}. Any server can then
+ * <em>finish</em> it: write its derived entries, and <em>publish</em> each row, which carries out
+ * the intent and unlocks the row. A batch can commit only in the <em>epoch</em> in which it began,
+ * so raising a server's epoch aborts its undecided batches.
  */
 public final class CommitProtocol implements AutoCloseable {
   private final Database database;
@@ -71,12 +77,15 @@ public final class CommitProtocol implements AutoCloseable {
                 deadline, () -> attemptUntilDecided(tables, intents, wanted, condition, deadline)));
   }
 
+  /** Repeats attempts until the condition fails or one of them commits. */
   private Map<RowKey, StoredRow> attemptUntilDecided(
       List<TableRevision> tables,
       List<Intent> intents,
       Set<RowKey> wanted,
       Predicate<Map<RowKey, StoredRow>> condition,
       Deadline deadline) {
+    // Locking all rows at once is faster, but only locking in order can wait without a deadlock.
+    // A single row gains nothing from the first way.
     boolean inOrder = intents.size() == 1;
     while (true) {
       database.requireRunning(deadline);
@@ -89,8 +98,15 @@ public final class CommitProtocol implements AutoCloseable {
           continue;
         }
         Optional<Map<RowKey, StoredRow>> rows = attempt.read(wanted);
-        if (rows.isPresent()
-            && (!condition.test(rows.get()) || attempt.commit(decider, rows.get()))) {
+        if (rows.isEmpty()) {
+          // Another server has aborted this attempt and released one of its locks.
+          continue;
+        }
+        if (!condition.test(rows.get())) {
+          // Closing the attempt releases the locks.
+          return rows.get();
+        }
+        if (attempt.commit(decider, rows.get())) {
           return rows.get();
         }
       }
@@ -102,7 +118,8 @@ public final class CommitProtocol implements AutoCloseable {
    *
    * <p>A read that overlaps a publication can merge the old entry from one replica with a later
    * lock or release from a replica that missed the publication. By then the publication has reached
-   * a quorum, so a second read returns it.
+   * a quorum, so a second read returns it. A row whose last write was a publication shows no such
+   * later lock or release, and needs no second read.
    */
   public Map<RowKey, StoredRow> read(List<RowKey> keys, Deadline deadline) {
     Map<RowKey, StoredRow> rows = StoredRow.readAll(database, keys, true, deadline);
@@ -155,6 +172,7 @@ public final class CommitProtocol implements AutoCloseable {
       commits.raise(row.server(), row.epoch(), deadline);
       decider.raised(row.server(), row.epoch());
     }
+    // Read each row again, because its server may have committed more batches before the raise.
     for (CommitRow before : servers) {
       CommitRow row = commits.read(before.server(), deadline);
       if (row != null) {

@@ -20,8 +20,12 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns this server's commit row. One lightweight transaction is in flight at a time, and it commits
- * all batches that are waiting. Thread-safe.
+ * Commits this server's batches by writing its {@link CommitRow}. Thread-safe.
+ *
+ * <p>The row holds an epoch and the list of committed batches that may be unfinished. A batch
+ * commits when a write adds it to the list. That write succeeds only if the epoch is unchanged, so
+ * any server can abort the undecided batches by raising the epoch. One lightweight transaction is
+ * in flight at a time, and it commits a group of waiting batches.
  */
 final class Decider implements AutoCloseable {
   /** Short, because all of the server's writes wait for one decision. */
@@ -37,13 +41,20 @@ final class Decider implements AutoCloseable {
   private final CommitRows rows;
   private final ExecutorService executor;
   private final RequestBatcher<Decision> batcher;
+
+  /** The encoded batches that the next write of the row lists. */
   private final Map<BatchId, Bytes> listed = new ConcurrentHashMap<>();
+
+  /** Increases with each write, which shows other servers that this one is alive. */
   private long version;
 
   /** Null while this server has no row. */
   private volatile @Nullable Epoch epoch;
 
-  /** A request to commit a batch or, if that is null, only to write the row. */
+  /**
+   * A request to commit a batch, or a heartbeat if the batch is null. The first completion of
+   * {@code committed} counts, and later ones have no effect.
+   */
   private record Decision(
       @Nullable BatchId batch,
       Bytes encoded,
@@ -57,7 +68,7 @@ final class Decider implements AutoCloseable {
 
     @Override
     public Object conflictKey() {
-      // Decisions without a batch only start an epoch, and one of them per group suffices.
+      // A group takes one heartbeat. Further ones wait for later groups.
       return batch == null ? Decision.class : batch;
     }
 
@@ -149,22 +160,36 @@ final class Decider implements AutoCloseable {
   }
 
   private void decideGroup(List<Decision> group) {
-    Epoch latest = epoch;
-    Epoch current = latest == null || latest.hasEnded() ? null : latest;
+    Epoch current = epoch;
+    if (current == null || current.hasEnded()) {
+      // Every batch of the group began in an epoch that is over.
+      for (Decision decision : group) {
+        if (decision.batch() != null) {
+          decision.committed().complete(false);
+        }
+      }
+      startEpoch(group);
+      return;
+    }
+    listOrRefuse(current, group);
+    if (!write(current, group)) {
+      startEpoch(group);
+    }
+  }
+
+  /** Lists the batches that began in the current epoch if there is room, and refuses the others. */
+  private void listOrRefuse(Epoch current, List<Decision> group) {
     boolean hasRoom = listed.values().stream().mapToLong(Bytes::length).sum() < MAX_LIST_BYTES;
     for (Decision decision : group) {
       BatchId batch = decision.batch();
-      if (batch != null
-          && current != null
-          && hasRoom
-          && current.is(batch.server(), batch.epoch())) {
+      if (batch == null) {
+        continue;
+      }
+      if (hasRoom && current.is(batch.server(), batch.epoch())) {
         listed.put(batch, decision.encoded());
-      } else if (batch != null) {
+      } else {
         decision.committed().complete(false);
       }
-    }
-    if (current == null || !write(current, group)) {
-      startEpoch(group);
     }
   }
 
@@ -186,6 +211,7 @@ final class Decider implements AutoCloseable {
       }
       return applied;
     } catch (TransientException e) {
+      // The write may still be applied. The decisions stay open until startEpoch finds out.
       return false;
     } finally {
       if (!applied) {
@@ -195,8 +221,11 @@ final class Decider implements AutoCloseable {
   }
 
   /**
-   * Raises the epoch, after which a decision in doubt can no longer be applied, and reads the
-   * outcome.
+   * Raises the epoch, after which a write in doubt can no longer be applied, and completes the open
+   * decisions from the stored list.
+   *
+   * <p>Registers a new row if this server has none yet, or if another server took it for dead and
+   * deleted its row. The list is then gone, so the outcome of a batch in doubt stays unknown.
    */
   private void startEpoch(List<Decision> group) {
     Deadline deadline = Deadline.after(RECOVERY_TIMEOUT);

@@ -10,9 +10,16 @@ import java.util.List;
 /**
  * Handles the locks that readers and writers encounter. It waits briefly before it acts, because a
  * live owner unlocks sooner than a competing helper would. Thread-safe.
+ *
+ * <p>The {@link CommitRow} of the server that took a lock tells the state of the lock's batch. The
+ * batch is committed if that row lists it. Otherwise it is undecided while its epoch lasts, and can
+ * no longer commit once the epoch was raised or the row deleted.
  */
 record LockResolver(Database database, CommitRows commits, Finisher finisher) {
+  /** How long a lock may stay before its batch's state is looked up. */
   private static final Duration FIRST_WAIT = Duration.ofMillis(5);
+
+  /** How long the owner has to finish a committed batch before this server does. */
   private static final Duration COMMITTED_WAIT = Duration.ofMillis(200);
 
   /** How long an undecided batch may block a writer before the writer aborts it. */
@@ -36,8 +43,11 @@ record LockResolver(Database database, CommitRows commits, Finisher finisher) {
 
   /** Returns once the row no longer has the lock that it had when it was read. */
   void awaitUnlocked(StoredRow seen, Deadline deadline) {
-    if (hasSameLock(seen, resolve(seen, deadline))
-        && hasSameLock(seen, awaitChange(seen, UNDECIDED_WAIT, deadline))) {
+    if (!hasSameLock(seen, resolve(seen, deadline))) {
+      return;
+    }
+    // The batch was undecided. Give it time, and then end its epoch to force an outcome.
+    if (hasSameLock(seen, awaitChange(seen, UNDECIDED_WAIT, deadline))) {
       BatchId batch = holderOf(seen);
       commits.raise(batch.server(), batch.epoch(), deadline);
       settle(seen, deadline);
@@ -50,6 +60,7 @@ record LockResolver(Database database, CommitRows commits, Finisher finisher) {
     CommitRow owner = commits.peek(batch.server(), deadline);
     boolean epochEnded = owner == null || owner.epoch() > batch.epoch();
     if (epochEnded) {
+      // A peek can miss a decision. Only a serial read proves that the batch is not listed.
       owner = commits.read(batch.server(), deadline);
     }
     List<RowKey> committed = owner == null ? null : owner.batches().get(batch);

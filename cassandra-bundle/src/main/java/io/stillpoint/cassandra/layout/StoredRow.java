@@ -16,12 +16,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row as it was read.
+ * The row of one entry, as it was read. A batch locks the row before it commits, and afterward
+ * <em>publishes</em> its change, which stores the entry and unlocks the row.
  *
  * @param cell the published entry in the form of {@link #encode}, or null if there is none
  * @param lock identifies the batch that has locked the row, or null if it is not locked
  * @param writeTime Cassandra's timestamp, in microseconds, of the lock or else of the entry
- * @param justPublished whether the last write to the row published a put or a deletion marker
+ * @param justPublished whether the last write to the row published a put or a deletion marker,
+ *     which is a live row that stands for a deleted entry
  */
 public record StoredRow(
     RowKey key, @Nullable Bytes cell, @Nullable Bytes lock, long writeTime, boolean justPublished) {
@@ -34,6 +36,11 @@ public record StoredRow(
   /** The position of the first column after {@link #COLUMNS}. */
   public static final int NEXT_COLUMN = 4;
 
+  private static final int ENTRY = 0;
+  private static final int LOCK = 1;
+  private static final int ENTRY_TIME = 2;
+  private static final int LOCK_TIME = 3;
+
   public static final Cql SELECT =
       Cql.plain("read", "SELECT " + COLUMNS + " FROM %s" + RowKey.WHERE);
 
@@ -42,13 +49,12 @@ public record StoredRow(
     if (row == null) {
       return new StoredRow(key, null, null, 0, false);
     }
-    Bytes lock = Cql.blob(row, 1);
-    return new StoredRow(
-        key,
-        Cql.blob(row, 0),
-        lock,
-        row.getLong(lock == null ? 2 : 3),
-        lock == null && !row.isNull(3));
+    Bytes lock = Cql.blob(row, LOCK);
+    long writeTime = row.getLong(lock == null ? ENTRY_TIME : LOCK_TIME);
+    // Publishing a put or a marker leaves an empty lock cell, which reads as null but has a write
+    // time. Releasing a lock deletes the cell.
+    boolean justPublished = lock == null && !row.isNull(LOCK_TIME);
+    return new StoredRow(key, Cql.blob(row, ENTRY), lock, writeTime, justPublished);
   }
 
   /** Reads rows concurrently, without resolving their locks. The result has every key. */

@@ -27,20 +27,25 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Commits batches and bulk loads through the {@link CommitProtocol}. Thread-safe. */
+/**
+ * Commits batches and bulk loads through the {@link CommitProtocol}. Thread-safe.
+ *
+ * <p>A derived entry, such as an index entry, is never locked. The lock of its <em>owner</em>,
+ * usually the item that it derives from, protects it.
+ */
 record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lanes) {
   private static final int LOAD_ITEMS = 100;
   private static final long LOAD_BYTES = 1 << 20;
 
   /** How a change takes part in the protocol. */
   private enum Role {
-    /** Locks its own row. */
+    /** Locks its own row, as the write of an item does. */
     LOCKED,
     /** Is written under its owner's lock. */
     DERIVED,
-    /** Is checked under its owner's lock. */
+    /** A check of an entry that is not derived, but names another as its owner. Locks that one. */
     GUARDED,
-    /** Deletes the version of a queue entry that it finds. */
+    /** Deletes the version of a queue entry that a read found before the commit. */
     CONSUMED;
 
     static Role of(Change change) {
@@ -67,17 +72,23 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
     IntentBuilder intents = new IntentBuilder(tables, lanes.own());
     Map<Role, List<Change>> changes =
         batch.changes().stream().collect(Collectors.groupingBy(Role::of));
-    for (Role role : List.of(Role.LOCKED, Role.DERIVED)) {
-      changes.getOrDefault(role, List.of()).forEach(change -> intents.add(change, batch.writeId()));
-    }
+    List<Change> owners = changes.getOrDefault(Role.LOCKED, List.of());
+    List<Change> derived = changes.getOrDefault(Role.DERIVED, List.of());
     List<Change> guarded = changes.getOrDefault(Role.GUARDED, List.of());
-    guarded.forEach(intents::lockOwner);
     List<Change> consumed = changes.getOrDefault(Role.CONSUMED, List.of());
+
+    // The owners come first, because the other changes join their intents.
+    owners.forEach(change -> intents.add(change, batch.writeId()));
+    derived.forEach(change -> intents.add(change, batch.writeId()));
+    guarded.forEach(intents::lockOwner);
     Map<RowKey, StoredRow> rows = read(tables, consumed, deadline);
     consumed.forEach(
         delete ->
             intents.addConsumed(
                 delete, Lookups.require(rows, tables.row(delete)), batch.writeId()));
+
+    // Each attempt adds the locked and guarded rows to the map, while it holds the locks. The
+    // outcome is therefore evaluated on what the last attempt saw.
     Function<Change, Entry> current =
         change -> needsEntry(change) ? Lookups.require(rows, tables.row(change)).entry() : null;
     Set<RowKey> wanted =
@@ -98,6 +109,7 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
     return batch.evaluate(current);
   }
 
+  /** Returns whether the current entry must be read, to return it or to test an expectation. */
   private static boolean needsEntry(Change change) {
     return change.wantOld() || !change.expectation().equals(Expectation.any());
   }

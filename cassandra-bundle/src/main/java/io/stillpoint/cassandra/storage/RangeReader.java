@@ -31,7 +31,9 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
   private static final long SAMPLE_BYTES = 16 << 20;
 
   /**
-   * Ends a page early once deleted rows have taken half of the time, so that the caller progresses.
+   * Reads a page. It ends early at a row without an entry once half of the time has passed, so that
+   * a long run of deleted rows cannot cost the caller the entries found so far. An empty page never
+   * ends early, because the caller would have no key to resume from.
    */
   Page read(Space space, RangeRequest request, Deadline deadline) {
     RowSource scanner =
@@ -43,9 +45,9 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
     long skipped = 0;
     Deadline halfway = halfway(deadline);
     while (entries.size() < request.maxEntries() && bytes < request.maxBytes()) {
-      StoredRow row =
-          scanner.next(
-              (int) Math.min(Integer.MAX_VALUE, request.maxEntries() - entries.size() + skipped));
+      // Each skipped row enlarges the next fetch, so that deleted rows take few round trips.
+      long wanted = request.maxEntries() - entries.size() + skipped;
+      StoredRow row = scanner.next((int) Math.min(Integer.MAX_VALUE, wanted));
       if (row == null) {
         break;
       }
@@ -82,8 +84,11 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
         row = scanner.next(SAMPLE_ENTRIES)) {
       if (!row.key().partition().equals(partition)) {
         partition = row.key().partition();
-        if (++partitions > SAMPLE_PARTITIONS
-            && (entries >= SAMPLE_ENTRIES || bytes >= SAMPLE_BYTES || halfway.hasPassed())) {
+        partitions++;
+        boolean limitReached =
+            entries >= SAMPLE_ENTRIES || bytes >= SAMPLE_BYTES || halfway.hasPassed();
+        if (partitions > SAMPLE_PARTITIONS && limitReached) {
+          // Tokens are hashes, so the share of the ring behind us is also the share of the data.
           double share = RowRange.Tokens.shareBefore(partition.token());
           return new SpaceSize(
               Math.round((double) entries / share), Math.round((double) bytes / share));
@@ -91,6 +96,7 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
       }
       if (row.cell() != null) {
         entries++;
+        // Only the pooled spaces, which hold items and indexes, count toward the bytes.
         Entry sized = Schema.isPooled(space.number()) ? row.entry() : null;
         bytes += sized == null ? 0 : EntryHeader.sizeIn(sized.value());
       }

@@ -39,7 +39,10 @@ final class RowScanner implements RowSource {
   private final Deadline deadline;
   private final List<RowRange> remaining;
   private final Deque<StoredRow> fetched = new ArrayDeque<>();
+
+  /** The number of scanners that share {@link #FETCH_BYTES}, including this one. */
   private final int scanners;
+
   private int fetchRows;
 
   /** The request for the first remaining range, or null if it has not been sent. */
@@ -127,15 +130,17 @@ final class RowScanner implements RowSource {
       AsyncResultSet reply = Database.await(request.reply(), deadline);
       int received = reply.remaining();
       buffer(reply);
-      return received < limit && fetched.size() == received
-          ? List.of()
-          : range.after(fetched.getLast().key());
+      boolean reachedEnd = received < limit;
+      // The buffer was empty before, and buffer() discards the rows that do not fit.
+      boolean keptAll = fetched.size() == received;
+      return reachedEnd && keptAll ? List.of() : range.after(fetched.getLast().key());
     } catch (TransientException e) {
       if (CqlErrors.isResponseTooLarge(e) && limit > 1) {
         fetchRows = Math.max(1, limit / 8);
         return List.of(range);
       }
       if (CqlErrors.isRangeTooWide(e) && !range.halves().isEmpty()) {
+        // Cassandra rejects a read that meets too many deleted rows. Each half has fewer.
         rejection = e;
         return range.halves();
       }

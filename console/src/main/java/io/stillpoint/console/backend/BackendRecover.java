@@ -68,40 +68,63 @@ public final class BackendRecover extends ShellCommand {
 
   @Override
   protected String execute() {
-    boolean noOptions = instance == null && !forget && !discardWrites;
-    boolean oneRemedy = forget != (instance != null);
-    if (table == null ? !noOptions : !oneRemedy) {
-      throw usageError("Specify a TABLE with either --use or --forget, or none of them.");
+    if (table == null) {
+      if (instance != null || forget || discardWrites) {
+        throw wrongOptions();
+      }
+      return recoverAll(require(recoveryService));
+    }
+    boolean useInstance = instance != null;
+    if (useInstance == forget) {
+      throw wrongOptions();
     }
     Recovery recovery = require(recoveryService);
+    String action =
+        instance != null
+            ? use(recovery, account.id(), table, instance)
+            : forgetTable(recovery, table);
+    return output.render(check(recovery, List.of(action)), BackendRecover::format);
+  }
+
+  private RuntimeException wrongOptions() {
+    return usageError("Specify a TABLE with either --use or --forget, or none of them.");
+  }
+
+  /** Resolves what needs no decision, and fails if anything remains or could not be checked. */
+  private String recoverAll(Recovery recovery) {
     List<String> actions = new ArrayList<>();
-    if (table != null && forget) {
-      recovery.forget(account.id(), table, discardWrites, dryRun);
-      actions.add((dryRun ? "Would forget '" : "Forgot '") + table + "'.");
-    } else if (table != null && instance != null) {
-      actions.add(use(recovery, account.id(), table, instance));
-    } else {
-      for (Disagreement found : recovery.disagreements()) {
-        if (!found.safeInstance().isEmpty()) {
-          actions.add(use(recovery, found.account(), found.table(), found.safeInstance()));
-        }
+    for (Disagreement found : recovery.disagreements()) {
+      boolean needsDecision = found.safeInstance().isEmpty();
+      if (!needsDecision) {
+        actions.add(use(recovery, found.account(), found.table(), found.safeInstance()));
       }
     }
+    Report report = check(recovery, actions);
+    String text = output.render(report, BackendRecover::format);
+    if (!report.disagreements().isEmpty()) {
+      throw CommandException.failedWithOutput(
+          text, Formats.count(report.disagreements().size(), "disagreement") + " to resolve.");
+    }
+    if (!report.unchecked().isEmpty()) {
+      throw CommandException.failedWithOutput(text, "The check is incomplete.");
+    }
+    return text;
+  }
+
+  /** Reports the state after the actions. */
+  private Report check(Recovery recovery, List<String> actions) {
     List<Disagreement> remaining = recovery.disagreements();
     List<String> unchecked =
         instances.list().stream()
             .filter(row -> !Instances.isHealthy(row))
             .map(BackendSummary::instance)
             .toList();
-    String report =
-        output.render(new Report(actions, remaining, unchecked), BackendRecover::format);
-    if (table == null && !remaining.isEmpty()) {
-      throw CommandException.failedWithOutput(
-          report, Formats.count(remaining.size(), "disagreement") + " to resolve.");
-    } else if (table == null && !unchecked.isEmpty()) {
-      throw CommandException.failedWithOutput(report, "The check is incomplete.");
-    }
-    return report;
+    return new Report(actions, remaining, unchecked);
+  }
+
+  private String forgetTable(Recovery recovery, String name) {
+    recovery.forget(account.id(), name, discardWrites, dryRun);
+    return (dryRun ? "Would forget '" : "Forgot '") + name + "'.";
   }
 
   private String use(Recovery recovery, String accountId, String name, String chosen) {

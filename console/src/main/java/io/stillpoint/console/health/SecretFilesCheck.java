@@ -9,6 +9,7 @@ import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Dictionary;
+import java.util.List;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
@@ -34,17 +35,12 @@ public final class SecretFilesCheck implements HealthCheck {
 
   @Override
   public Result execute() {
-    Configuration[] configurations;
-    try {
-      configurations = admin.listConfigurations("(" + ConfigurationFile.URI_PROPERTY + "=*)");
-    } catch (IOException | InvalidSyntaxException e) {
-      throw new IllegalStateException(e);
-    }
     ResultLog log = new ResultLog();
     int files = 0;
-    for (int i = 0; configurations != null && i < configurations.length; i++) {
-      Dictionary<String, Object> values = configurations[i].getProperties();
+    for (Configuration configuration : configurationsFromFiles()) {
+      Dictionary<String, Object> values = configuration.getProperties();
       for (String key : Collections.list(values.keys())) {
+        // Felix's own keys are not settings. One holds the file: URI of the configuration itself.
         if (!key.startsWith("felix.")
             && values.get(key) instanceof String text
             && text.matches("file:.+")) {
@@ -52,17 +48,7 @@ public final class SecretFilesCheck implements HealthCheck {
           try {
             String unused = SecretReference.parse(key, text).resolve();
           } catch (IOException e) {
-            log.add(
-                new ResultLog.Entry(
-                    WARN,
-                    "%s in etc/%s: %s. Restore it; new connections and the next start need it."
-                        .formatted(
-                            key,
-                            values
-                                .get(ConfigurationFile.URI_PROPERTY)
-                                .toString()
-                                .replaceFirst(".*/", ""),
-                            e.getMessage())));
+            log.add(unreadable(key, values, e));
           }
         }
       }
@@ -70,5 +56,24 @@ public final class SecretFilesCheck implements HealthCheck {
     return log.iterator().hasNext()
         ? new Result(log)
         : new Result(OK, Formats.count(files, "file") + " readable");
+  }
+
+  private List<Configuration> configurationsFromFiles() {
+    try {
+      Configuration[] found =
+          admin.listConfigurations("(" + ConfigurationFile.URI_PROPERTY + "=*)");
+      return found == null ? List.of() : List.of(found);
+    } catch (IOException | InvalidSyntaxException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static ResultLog.Entry unreadable(
+      String key, Dictionary<String, Object> values, IOException failure) {
+    String fileName = values.get(ConfigurationFile.URI_PROPERTY).toString().replaceFirst(".*/", "");
+    return new ResultLog.Entry(
+        WARN,
+        "%s in etc/%s: %s. Restore it; new connections and the next start need it."
+            .formatted(key, fileName, failure.getMessage()));
   }
 }

@@ -72,33 +72,51 @@ public final class PrometheusFormat {
   public static byte[] write(@Nullable RequestStatistics statistics, List<Metric> metrics)
       throws IOException {
     List<MetricSnapshot> families = new ArrayList<>(JVM.scrape().stream().toList());
-    List<RequestCounts> requests = statistics == null ? List.of() : statistics.counts();
-    Stream.concat(
-            requests.stream()
-                .map(
-                    counts ->
-                        new Usage.Histogram(
-                            "request_duration_seconds",
-                            labelsOf(counts),
-                            counts.buckets(),
-                            counts.seconds())),
-            statistics == null ? Stream.empty() : statistics.usage().latencies().stream())
-        .collect(Collectors.groupingBy(Usage.Histogram::name))
-        .forEach((name, series) -> families.add(latencies(name, series)));
-    Stream.concat(requests.stream().flatMap(PrometheusFormat::counters), metrics.stream())
-        .collect(
-            Collectors.groupingBy(metric -> PREFIX + metric.name().replaceFirst("_total$", "")))
-        .forEach(
-            (name, series) -> {
-              try {
-                families.add(family(name, series));
-              } catch (IllegalArgumentException e) {
-                LOG.info("Skipped the metric {}: {}", name, e.getMessage());
-              }
-            });
+    List<Metric> all = new ArrayList<>();
+    if (statistics != null) {
+      List<RequestCounts> requests = statistics.counts();
+      families.addAll(histograms(requests, statistics.usage().latencies()));
+      all.addAll(requests.stream().flatMap(PrometheusFormat::counters).toList());
+    }
+    all.addAll(metrics);
+    families.addAll(countersAndGauges(all));
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(text, new MetricSnapshots(families));
     return text.toByteArray();
+  }
+
+  /** Returns a family, which is all series of one name, for each name among the histograms. */
+  private static List<MetricSnapshot> histograms(
+      List<RequestCounts> requests, List<Usage.Histogram> others) {
+    List<MetricSnapshot> families = new ArrayList<>();
+    Stream.concat(requests.stream().map(PrometheusFormat::durations), others.stream())
+        .collect(Collectors.groupingBy(Usage.Histogram::name))
+        .forEach((name, series) -> families.add(latencies(name, series)));
+    return families;
+  }
+
+  private static Usage.Histogram durations(RequestCounts counts) {
+    return new Usage.Histogram(
+        "request_duration_seconds", labelsOf(counts), counts.buckets(), counts.seconds());
+  }
+
+  private static List<MetricSnapshot> countersAndGauges(List<Metric> metrics) {
+    // The suffix _total marks a counter. The library adds it again when it writes one.
+    Map<String, List<Metric>> byName =
+        metrics.stream()
+            .collect(
+                Collectors.groupingBy(
+                    metric -> PREFIX + metric.name().replaceFirst("_total$", "")));
+    List<MetricSnapshot> families = new ArrayList<>();
+    byName.forEach(
+        (name, series) -> {
+          try {
+            families.add(family(name, series));
+          } catch (IllegalArgumentException e) {
+            LOG.info("Skipped the metric {}: {}", name, e.getMessage());
+          }
+        });
+    return families;
   }
 
   private static Map<String, String> labelsOf(RequestCounts counts) {

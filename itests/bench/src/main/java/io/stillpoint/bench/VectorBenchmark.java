@@ -54,6 +54,12 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
   private static final int BATCHES = 50;
   private static final int SEARCHES = 7;
 
+  /** The time that the server allows a search for reading its entries. */
+  private static final double SEARCH_LIMIT_SECONDS = 4.5;
+
+  /** The least share of a JDBC cursor's rate that a search should reach. */
+  private static final double GOAL = 0.7;
+
   /** The size of one table's index, and whether its entries are written in random order. */
   record Size(int dimensions, int vectors, boolean shuffled) {
     String table() {
@@ -202,25 +208,37 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
             Contender.scan("search", size.vectors(), () -> search(server.client(), size));
         if (baseline != null && size.vectors() == VECTORS) {
           String sql = baseline.select().apply(tables.get(sizes.indexOf(size)));
-          Comparison rates =
-              report.compare(
-                  search,
-                  cursor("JDBC by key", size, baseline.jdbc(), sql + " ORDER BY " + baseline.key()),
-                  cursor("JDBC in any order", size, baseline.jdbc(), sql));
-          String metric = "Search of " + size.table() + " on " + backend;
-          report.evaluate(Goal.atLeast(metric, "JDBC by key", 0.7), rates.ratios(0, 1));
-          report.evaluate(Goal.atLeast(metric, "JDBC in any order", 0.7), rates.ratios(0, 2));
+          compareWithCursors(search, size, baseline, sql);
         }
-        List<Double> rates = new ArrayList<>();
-        while (rates.size() < SEARCHES) {
-          rates.add(search.measure().call().value());
-        }
-        double rate = new Samples(rates).median();
-        report.line(
-            "median latency %.0f ms; %,.0f vectors would take 4.5 s",
-            1000 * size.vectors() / rate, 4.5 * rate);
+        reportLatency(search, size);
       }
     }
+  }
+
+  private void compareWithCursors(Contender search, Size size, Baseline baseline, String sql)
+      throws Exception {
+    Contender byKey =
+        cursor("JDBC by key", size, baseline.jdbc(), sql + " ORDER BY " + baseline.key());
+    Contender anyOrder = cursor("JDBC in any order", size, baseline.jdbc(), sql);
+    Comparison rates = report.compare(search, byKey, anyOrder);
+    String metric = "Search of " + size.table() + " on " + backend;
+    // The arguments of ratios() are positions in the call to compare().
+    report.evaluate(Goal.atLeast(metric, byKey.name(), GOAL), rates.ratios(0, 1));
+    report.evaluate(Goal.atLeast(metric, anyOrder.name(), GOAL), rates.ratios(0, 2));
+  }
+
+  /** Reports the median latency, and how many vectors a search could read in its time limit. */
+  private void reportLatency(Contender search, Size size) throws Exception {
+    List<Double> rates = new ArrayList<>();
+    while (rates.size() < SEARCHES) {
+      rates.add(search.measure().call().value());
+    }
+    double vectorsPerSecond = new Samples(rates).median();
+    report.line(
+        "median latency %.0f ms; %,.0f vectors would take %s s",
+        1000 * size.vectors() / vectorsPerSecond,
+        SEARCH_LIMIT_SECONDS * vectorsPerSecond,
+        SEARCH_LIMIT_SECONDS);
   }
 
   private static Contender cursor(String name, Size size, Connection jdbc, String sql) {

@@ -21,11 +21,17 @@ public final class EntryScan {
   /** The entry size to assume before any has been seen. */
   public static final int DEFAULT_ENTRY_BYTES = 32 * 1024;
 
+  /** Added to the entries that fit a byte target: one crosses it, and one shows if more follow. */
+  private static final int EXTRA_ENTRIES = 2;
+
   private final String collection;
   private final KeyRange range;
   private final Fetch fetch;
   private final String purpose;
+
+  /** The condition on {@code _id}. Each chunk narrows it to the entries that are still unread. */
   private final BsonDocument bounds;
+
   private int entryBytes;
   private boolean exhausted;
   private boolean indexed;
@@ -52,7 +58,8 @@ public final class EntryScan {
   }
 
   /**
-   * Reads the segment through the {@link SegmentIndex}. Without that, queries fail with BadValue.
+   * Reads the range's segment of a parallel scan through the {@link SegmentIndex}. If that index is
+   * missing or incomplete, the queries fail with MongoDB's error BadValue.
    */
   public void useSegmentIndex() {
     indexed = true;
@@ -75,7 +82,8 @@ public final class EntryScan {
    *     16 MiB
    */
   public List<Entry> next(DocumentReader reader, int maxEntries, long targetBytes) {
-    int limit = (int) Math.min(maxEntries - 2L, targetBytes / entryBytes) + 2;
+    long entriesThatFit = Math.min(maxEntries, targetBytes / entryBytes);
+    int limit = (int) Math.min(maxEntries, entriesThatFit + EXTRA_ENTRIES);
     QueryResult result = reader.query(command(limit));
     List<Entry> entries = new ArrayList<>(result.documents().size());
     long bytes = 0;

@@ -109,22 +109,29 @@ final class WriteSet {
       if (entry != null) {
         updates.add(Transaction.upsert(EntryDocuments.encode(id, entry)), id, entry.value());
       } else if (!stored.containsKey(id)) {
+        // Absent, or deleted without being read. Deleting nothing would not cause a conflict.
         updates.add(Transaction.upsert(document("_id", id)), id, Bytes.EMPTY);
         deletes.add(id);
       } else if (changed.containsKey(id)) {
+        // A batch has deleted an entry that is known to exist.
         deletes.add(id);
       } else {
+        // The entry exists, and was only read.
         updates.add(touch(id), id, Bytes.EMPTY);
       }
     }
     List<List<BsonDocument>> chunks = updates.list();
-    tables.update(transaction, record, written.ceiling(""), chunks.get(0));
+    // The first chunk, which may be empty, shares its round trip with the revision check. That
+    // check prefers a fence document on the shard of the first ID.
+    String firstId = written.isEmpty() ? null : written.first();
+    tables.update(transaction, record, firstId, chunks.get(0));
     chunks
         .subList(1, chunks.size())
         .forEach(chunk -> transaction.update(record.collection(), chunk));
     transaction.delete(record.collection(), deletes);
   }
 
+  /** Returns an update that leaves the entry as it is, but conflicts with its other writers. */
   private static BsonDocument touch(String id) {
     return document("q", document("_id", id), "u", document("$inc", document("c", 1L)));
   }

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A page comes from one statement and therefore one snapshot. The number of rows that fit its
  * byte limit is not known in advance. PostgreSQL keeps a running total of row lengths, which does
  * not require reading the values, and sends only the values that can fit.
+ *
+ * <p>A relation's columns are {@code p} and {@code t} for the key's prefix and tail, {@code w} for
+ * the write ID and {@code v} for the value.
  */
 final class RangeReader {
   /**
@@ -37,6 +40,23 @@ final class RangeReader {
    * page, the scan is repeated with a higher limit.
    */
   private static final int INITIAL_ROW_LIMIT = 1024;
+
+  /** Raises an estimated row limit, in case the later rows are smaller than those read. */
+  private static final double ESTIMATE_MARGIN = 1.25;
+
+  // The result columns of both queries.
+  private static final int REVISION_AND_STATE = 1;
+  private static final int HAS_SPACE = 3;
+
+  // The further columns of the page query.
+  private static final int KEY_PREFIX = 4;
+  private static final int KEY_TAIL = 5;
+  private static final int WRITE_ID = 6;
+  private static final int VALUE = 7;
+
+  // The further columns of the query that measures a space.
+  private static final int TOTAL_ENTRIES = 4;
+  private static final int TOTAL_BYTES = 5;
 
   /** The result of one scan. */
   private sealed interface Scan {
@@ -89,7 +109,8 @@ final class RangeReader {
 
   /** Estimates the rows needed from the average size of those read, at least doubling the limit. */
   private static long nextRowLimit(long rowsRead, long bytesRead, long maxBytes) {
-    return Math.max(2 * rowsRead, (long) (1.25 * maxBytes / Math.max(1, bytesRead) * rowsRead));
+    long estimate = (long) (ESTIMATE_MARGIN * maxBytes / Math.max(1, bytesRead) * rowsRead);
+    return Math.max(2 * rowsRead, estimate);
   }
 
   private static Scan scan(
@@ -133,24 +154,21 @@ final class RangeReader {
           case HEADERS -> " + least(octet_length(v), " + EntryHeader.LENGTH + ")";
           case VALUES -> " + octet_length(v)";
         };
-    // A lower bound on the key's length before escaping.
+    // A lower bound on the key's own length. The stored form adds up to one byte for the space and
+    // two that end the partition key, and escaping at most doubles the rest.
     String key = "(octet_length(p) + octet_length(t) - 3) / 2";
+    String rowsWithSize =
+        "SELECT p, t, w, %s AS v, %s AS n FROM %s ORDER BY %s LIMIT ?"
+            .formatted(value(fetch), key + size, source, bounds.order());
+    String rowsWithTotal =
+        "SELECT p, t, w, v, sum(n) OVER (x ROWS UNBOUNDED PRECEDING) - n AS before"
+            + " FROM (%s) a WINDOW x AS (ORDER BY %s)".formatted(rowsWithSize, bounds.order());
+    String rowsThatFit = "SELECT p, t, w, v FROM (" + rowsWithTotal + ") b WHERE before < ?";
     return "SELECT "
         + Fence.COLUMNS
         + ", ? = ANY (f.spaces), s.p, s.t, s.w, s.v FROM fence f LEFT JOIN LATERAL ("
-        + "SELECT p, t, w, v FROM (SELECT p, t, w, v, sum(n) OVER (x ROWS UNBOUNDED PRECEDING) - n AS before FROM ("
-        + "SELECT p, t, w, "
-        + value(fetch)
-        + " AS v, "
-        + key
-        + size
-        + " AS n FROM "
-        + source
-        + " ORDER BY "
-        + bounds.order()
-        + " LIMIT ?) a WINDOW x AS (ORDER BY "
-        + bounds.order()
-        + ")) b WHERE before < ?) s ON true WHERE f.table_id = ?";
+        + rowsThatFit
+        + ") s ON true WHERE f.table_id = ?";
   }
 
   /** Returns the SQL expression for the part of a value that is fetched. */
@@ -162,16 +180,21 @@ final class RangeReader {
     };
   }
 
-  private static Scan read(Relation relation, RangeRequest request, ResultSet result, long rowLimit)
-      throws SQLException {
-    TableRevision table = request.table();
+  /** Moves to the first row, and throws unless the table has the revision and the space. */
+  private static void requireFence(TableRevision table, ResultSet result) throws SQLException {
     if (!result.next()) {
       throw Fence.none(table.table()).stale(table);
     }
-    Fence.of(table.table(), result, 1).require(table, result.getBoolean(3));
+    Fence.of(table.table(), result, REVISION_AND_STATE)
+        .require(table, result.getBoolean(HAS_SPACE));
+  }
+
+  private static Scan read(Relation relation, RangeRequest request, ResultSet result, long rowLimit)
+      throws SQLException {
+    requireFence(request.table(), result);
     PageBuilder page = new PageBuilder(request);
     do {
-      byte[] prefix = result.getBytes(4);
+      byte[] prefix = result.getBytes(KEY_PREFIX);
       if (prefix == null) {
         // The range is empty, so the join has yielded the fence alone.
         return new Scan.Complete(page.build(false));
@@ -179,8 +202,9 @@ final class RangeReader {
       if (page.isFull()) {
         return new Scan.Complete(page.build(true));
       }
-      EntryKey key = relation.entryKey(prefix, result.getBytes(5));
-      page.add(new Entry(key, WriteId.of(result.getBytes(6)), Bytes.wrap(result.getBytes(7))));
+      EntryKey key = relation.entryKey(prefix, result.getBytes(KEY_TAIL));
+      WriteId writeId = WriteId.of(result.getBytes(WRITE_ID));
+      page.add(new Entry(key, writeId, Bytes.wrap(result.getBytes(VALUE))));
     } while (result.next());
     if (page.bytes() >= request.maxBytes()) {
       // The query has omitted any further rows.
@@ -195,6 +219,7 @@ final class RangeReader {
   SpaceSize measure(TableRevision table, int space, Deadline deadline) {
     Relation relation = Relation.of(table.table(), space);
     KeyBounds bounds = KeyBounds.of(relation, new KeyRange.OfSpace(null, null));
+    // Decodes the header's four-byte size. SQL counts from 1, and casts bytes by way of hex.
     String size =
         "CASE WHEN octet_length(v) >= "
             + (EntryHeader.SIZE_OFFSET + 4)
@@ -218,11 +243,8 @@ final class RangeReader {
             select.setInt(1, space);
             select.setObject(bounds.bind(select, 2), table.table().value());
             try (ResultSet rows = select.executeQuery()) {
-              if (!rows.next()) {
-                throw Fence.none(table.table()).stale(table);
-              }
-              Fence.of(table.table(), rows, 1).require(table, rows.getBoolean(3));
-              return new SpaceSize(rows.getLong(4), rows.getLong(5));
+              requireFence(table, rows);
+              return new SpaceSize(rows.getLong(TOTAL_ENTRIES), rows.getLong(TOTAL_BYTES));
             }
           }
         },

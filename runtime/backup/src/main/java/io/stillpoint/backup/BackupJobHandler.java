@@ -46,7 +46,10 @@ abstract class BackupJobHandler implements JobHandler {
   private final BooleanSupplier isServerStopping;
   private final Throttle throttle;
   private BackupJob job;
+
+  /** Whether this attempt has checked the record's signature, if it needs one, and updated it. */
   private boolean started;
+
   private List<String> yieldsTo = List.of();
 
   /** Counts the steps whose progress the job's record does not show. */
@@ -89,13 +92,14 @@ abstract class BackupJobHandler implements JobHandler {
       return new Step.Done(Bytes.EMPTY);
     }
     boolean stopping = stored.status().state() == State.STOPPING;
-    if (!started || stopping) {
-      if (!stopping) {
-        requireSigned(stored);
-      }
+    if (stopping) {
+      // Cleaning up needs no signature. If the record says RUNNING again, it must be checked anew.
       job = context.jobs().save(stored, stored.status().withNextAttempt());
-      // A job can be stopped without a signature, but its record must then never be run.
-      started = !stopping;
+      started = false;
+    } else if (!started) {
+      requireSigned(stored);
+      job = context.jobs().save(stored, stored.status().withNextAttempt());
+      started = true;
     } else if (stored.revision() != job.revision()) {
       throw new TransientException("Another server has taken over the job.");
     }
@@ -109,7 +113,11 @@ abstract class BackupJobHandler implements JobHandler {
     return step instanceof Step.More ? new Step.More(position()) : step;
   }
 
-  /** Leaves the job to a later retry or another server, without using up an attempt. */
+  /**
+   * Checks the signature of a job that reads the server's own files, so that write access to the
+   * metadata store is not enough to start one. Without a valid signature, leaves the job to a later
+   * retry or another server, and does not use up an attempt.
+   */
   private void requireSigned(BackupJob stored) {
     Optional<String> problem = stored.sensitivePart().flatMap(context.signer()::findProblem);
     if (problem.isPresent()) {
@@ -168,13 +176,17 @@ abstract class BackupJobHandler implements JobHandler {
 
   private Step stop() {
     close();
-    return rollBack()
-        ? end(
-            status().problem().code() == Problem.Code.CANCELED ? State.CANCELED : State.FAILED,
-            status().problem())
-        : complete();
+    if (!rollBack()) {
+      return complete();
+    }
+    Problem reason = status().problem();
+    return end(reason.code() == Problem.Code.CANCELED ? State.CANCELED : State.FAILED, reason);
   }
 
+  /**
+   * Throws to make the runner retry, if that may help and attempts remain. Otherwise a running job
+   * becomes STOPPING, and a job whose cleanup has failed becomes FAILED.
+   */
   private Step handleFailure(Throwable failure, boolean stopping) {
     if (isServerStopping.getAsBoolean()) {
       throw new TransientException("The server is stopping.", failure);
@@ -225,6 +237,7 @@ abstract class BackupJobHandler implements JobHandler {
     return "";
   }
 
+  /** Ends a job whose work is done. An import that has skipped invalid items ends as FAILED. */
   final Step complete() {
     close();
     SourceCursor.Checkpoint last = status().checkpoint();
@@ -241,6 +254,7 @@ abstract class BackupJobHandler implements JobHandler {
                     + last.firstError()));
   }
 
+  /** Stores the final state. The next {@link #step} finds it and tells the runner. */
   private Step end(State state, Problem problem) {
     save(status().withState(state, problem));
     LOG.atLevel(state == State.FAILED ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.INFO)

@@ -77,6 +77,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .forEach(service::delete);
   }
 
+  /** Deletes a table's surplus backups, oldest first, and starts one if this period needs it. */
   private void apply(
       Schedule schedule, TableRegistration table, List<Backup> backups, Instant now) {
     List<BackupInfo> complete =
@@ -90,12 +91,12 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .filter(backup -> !service.isInUse(backup))
         .forEach(service::delete);
     Instant period = schedule.periodStart(now);
-    if (complete.size() < backups.size()
-        || complete.stream()
-            .anyMatch(backup -> schedule.periodStart(backup.created()).equals(period))) {
-      return;
+    boolean beingCreated = complete.size() < backups.size();
+    boolean periodHasBackup =
+        complete.stream().anyMatch(backup -> schedule.periodStart(backup.created()).equals(period));
+    if (!beingCreated && !periodHasBackup) {
+      start(schedule, table, now);
     }
-    start(schedule, table, now);
   }
 
   /** Returns the tables whose verification is running, or has started in this period. */
@@ -119,11 +120,11 @@ record BackupScheduler(BackupContext context, BackupService service) {
     BackupJob.Kind kind =
         schedule.task() == Task.BACKUP ? BackupJob.Kind.BACKUP : BackupJob.Kind.VERIFY;
     boolean archive = schedule.task() == Task.VERIFY_ARCHIVE;
-    // All servers compute the same job ID, so the queue accepts one. The epoch keeps it unique
-    // after a database restore.
-    Instant due =
-        period.plus(
-            RETRY_INTERVAL.multipliedBy(Duration.between(period, now).dividedBy(RETRY_INTERVAL)));
+    // The job ID consists of the due time and the suffix. All servers compute the same ID within a
+    // retry interval, so the queue accepts one job. The epoch keeps the ID unique after a database
+    // restore.
+    long elapsedIntervals = Duration.between(period, now).dividedBy(RETRY_INTERVAL);
+    Instant due = period.plus(RETRY_INTERVAL.multipliedBy(elapsedIntervals));
     int suffix =
         (table.table()
                 + schedule.name()

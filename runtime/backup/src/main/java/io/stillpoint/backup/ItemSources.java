@@ -10,6 +10,7 @@ import io.stillpoint.backup.files.ImportReader;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.protocol.model.ImportFormat;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ final class ItemSources {
     return archives.open(job.require(Parameter.SOURCE));
   }
 
+  /** Opens a backup. A system backup has no data files: its marker names a time in an archive. */
   ItemSource openBackup(BackupStore store, String folder) {
     BackupReader reader = BackupReader.of(store, folder);
     BackupInfo info = reader.manifest().info();
@@ -43,35 +45,55 @@ final class ItemSources {
   }
 
   private ItemSource openImport(BackupJob job) {
-    Path path = job.get(Parameter.PATH) == null ? null : Path.of(job.get(Parameter.PATH));
-    BackupStore store =
-        path == null ? context.store(job) : new DirectoryStore(requireNonNull(path.getParent()));
-    boolean singleFile = path != null && !Files.isDirectory(path);
-    String prefix =
-        path == null
-            ? job.parameters().getOrDefault(Parameter.PREFIX, "")
-            : path.getFileName() + (singleFile ? "" : "/");
-    List<BackupStore.StoredObject> objects =
-        store.list(prefix).stream()
-            .filter(object -> !singleFile || object.key().equals(prefix))
-            .toList();
-    if (objects.isEmpty()) {
-      throw new BackupException(
-          "There are no files to import under '" + (path == null ? prefix : path) + "'.");
-    }
-    // A prefix that reaches into an export's data folder selects only some of its files.
-    boolean useManifests =
-        !singleFile
-            && objects.stream()
-                .anyMatch(
-                    object ->
-                        prefix.isEmpty() || object.key().lastIndexOf('/') + 1 >= prefix.length());
+    String path = job.get(Parameter.PATH);
+    return path == null ? openBucketImport(job) : openLocalImport(job, Path.of(path));
+  }
+
+  /** Opens the objects under a key prefix. The reader skips invalid items. */
+  private ItemSource openBucketImport(BackupJob job) {
+    BackupStore bucket = context.store(job);
+    String prefix = job.parameters().getOrDefault(Parameter.PREFIX, "");
+    List<StoredObject> objects = bucket.list(prefix);
+    requireFiles(objects, prefix);
+    // A prefix that ends within file names selects only those files. An export's manifests would
+    // add all its other files.
+    boolean useManifests = objects.stream().anyMatch(object -> selectsFolderOf(object, prefix));
     return new ImportReader(
-        store,
+        bucket, objects, useManifests, formatOf(job), job.table(), /* strict= */ false);
+  }
+
+  /** Returns whether a prefix of an object's key ends before the file name begins. */
+  private static boolean selectsFolderOf(StoredObject object, String prefix) {
+    int fileNameStart = object.key().lastIndexOf('/') + 1;
+    return prefix.length() <= fileNameStart;
+  }
+
+  /** Opens one file or a whole directory of this server. An invalid item fails the job. */
+  private ItemSource openLocalImport(BackupJob job, Path path) {
+    BackupStore parent = new DirectoryStore(requireNonNull(path.getParent()));
+    String name = String.valueOf(path.getFileName());
+    boolean directory = Files.isDirectory(path);
+    List<StoredObject> objects =
+        directory
+            ? parent.list(name + "/")
+            : parent.list(name).stream().filter(object -> object.key().equals(name)).toList();
+    requireFiles(objects, path.toString());
+    return new ImportReader(
+        parent,
         objects,
-        useManifests,
-        ImportFormat.decode(job.require(Parameter.FORMAT)),
+        /* useManifests= */ directory,
+        formatOf(job),
         job.table(),
-        path != null);
+        /* strict= */ true);
+  }
+
+  private static void requireFiles(List<StoredObject> objects, String location) {
+    if (objects.isEmpty()) {
+      throw new BackupException("There are no files to import under '" + location + "'.");
+    }
+  }
+
+  private static ImportFormat formatOf(BackupJob job) {
+    return ImportFormat.decode(job.require(Parameter.FORMAT));
   }
 }

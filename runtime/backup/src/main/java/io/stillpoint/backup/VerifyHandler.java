@@ -41,8 +41,14 @@ final class VerifyHandler extends BackupJobHandler {
   private final Verifications results;
   private @Nullable Check check;
   private Verification result;
+
+  /** Where another server could continue the current check, or null if it must start again. */
   private @Nullable ScanPosition position;
+
+  /** Identifies the scan order in which the position is valid. A swap can change the order. */
   private long scanOrderSince;
+
+  /** The number of the checks' steps that did not just wait. It only measures progress. */
   private long steps;
 
   /**
@@ -77,7 +83,7 @@ final class VerifyHandler extends BackupJobHandler {
             .budget()
             .claim(Category.VERIFICATION, () -> "verification of " + job.table().name());
     results = new Verifications(context.host());
-    result = Verification.start(job.table().id(), false, context.now());
+    result = Verification.start(job.table().id(), /* archive= */ false, context.now());
     if (!checkpoint.isEmpty()) {
       ResumePoint saved = ResumePoint.CODEC.decode(checkpoint);
       result = saved.result();
@@ -116,9 +122,11 @@ final class VerifyHandler extends BackupJobHandler {
     return state == Check.State.DONE ? finish(table.definition()) : CONTINUE;
   }
 
+  /** Returns the current check, which it resumes or restarts if necessary. */
   private Check open(TableDefinition table, long total) {
-    // A position is meaningless once a swap has changed the scan order.
-    if (table.lineage().scanOrderSince() != scanOrderSince || (check == null && position == null)) {
+    boolean scanOrderChanged = table.lineage().scanOrderSince() != scanOrderSince;
+    boolean nothingToResume = check == null && position == null;
+    if (scanOrderChanged || nothingToResume) {
       scanOrderSince = table.lineage().scanOrderSince();
       restart(result.archive());
     }
@@ -169,6 +177,7 @@ final class VerifyHandler extends BackupJobHandler {
 
   private void saveProgress(long total) {
     Activity last = status().activity();
+    // A lower item count means that a check has started over, so its timing starts over too.
     boolean continues = last.phase() == JobStatus.Phase.VERIFYING && last.items() <= result.items();
     JobStatus next =
         status()
@@ -179,22 +188,25 @@ final class VerifyHandler extends BackupJobHandler {
                     result.items(),
                     0,
                     total));
-    // No attempt resumes from this checkpoint. It shows whether the job gets further than before.
-    save(
-        steps > next.checkpoint().offset()
-            ? next.withCheckpoint(new Checkpoint(0, steps, 0, 0), "")
-            : next);
+    // No attempt resumes from the checkpoint in the job's status. Its offset holds the most steps
+    // that any attempt has reached, and raising it resets the count of attempts.
+    if (steps > next.checkpoint().offset()) {
+      next = next.withCheckpoint(new Checkpoint(0, steps, 0, 0), /* source= */ "");
+    }
+    save(next);
   }
 
+  /** Stores a finished check's result. Then checks the archive, if that is still to be done. */
   private Step finish(TableDefinition table) {
     publish();
     if (!ChangeLogSettings.of(table).hasRecovery()) {
-      results.delete(table.id(), true);
+      // Point-in-time recovery is off, so an earlier result for the archive is obsolete.
+      results.delete(table.id(), /* archive= */ true);
     }
     if (result.archive() || job().get(Parameter.ARCHIVE) == null) {
       return complete();
     }
-    restart(true);
+    restart(/* archive= */ true);
     return CONTINUE;
   }
 
@@ -214,7 +226,9 @@ final class VerifyHandler extends BackupJobHandler {
   String warning() {
     // The table's own result was stored before the check of its archive began.
     Stream<Verification> earlier =
-        result.archive() ? results.find(result.table(), false).stream() : Stream.empty();
+        result.archive()
+            ? results.find(result.table(), /* archive= */ false).stream()
+            : Stream.empty();
     long unrepaired =
         Stream.concat(earlier, Stream.of(result)).mapToLong(Verification::unrepaired).sum();
     return unrepaired == 0 ? "" : "Mismatches found: " + unrepaired + "; see table:verifications.";

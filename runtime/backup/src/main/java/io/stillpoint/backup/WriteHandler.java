@@ -45,17 +45,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a backup or export. A snapshot does not survive its server, so each attempt reads from the
  * beginning.
+ *
+ * <p>The items come from a snapshot of the table or, for an export of an earlier time, from its
+ * recovery archive. An attempt creates its writer, opens its input, copies the items over many
+ * steps, and commits its files through the {@link BackupFolder}.
  */
 final class WriteHandler extends BackupJobHandler {
   private final Executor compressors;
   private final ItemSources sources;
   private final JobBudget.Claim claim;
   private final BackupFolder folder;
+
+  /** Keeps the file names of this attempt apart from those of all others. */
   private final String attempt;
+
+  /** Wakes the request that waits for the job to start. */
   private final Runnable onStarted;
+
   private @Nullable DataFileWriter writer;
-  private @Nullable ItemSource source;
+  private @Nullable ItemSource archive;
+
+  /** Yields the next item, or null at the end. It is opened along with the next three fields. */
   private @Nullable Supplier<StoredItem> input;
+
   private Runnable closeInput = () -> {};
   private @Nullable TableDefinition definition;
   private @Nullable Origin origin;
@@ -103,11 +115,12 @@ final class WriteHandler extends BackupJobHandler {
       if (!claim.tryAcquireHeapShare()) {
         return waitForTurn(claim.waitReason());
       }
-      if (job().get(Parameter.SOURCE) != null && !prepareSource()) {
+      boolean fromArchive = job().get(Parameter.SOURCE) != null;
+      if (fromArchive && !prepareArchive()) {
         return repeatedWork();
       }
       try {
-        long total = job().get(Parameter.SOURCE) == null ? openSnapshot() : openSource();
+        long total = fromArchive ? openArchive() : openSnapshot();
         save(status().withActivity(new Activity(Phase.COPYING, context.now(), 0, 0, total)));
       } catch (LimitExceededException e) {
         claim.close();
@@ -120,15 +133,23 @@ final class WriteHandler extends BackupJobHandler {
       return new Step.Throttled(delay);
     }
     boolean more = copy(Objects.requireNonNull(input), writer);
+    saveProgress();
+    return more ? repeatedWork() : commit(writer);
+  }
+
+  private void saveProgress() {
     JobStatus next = status().withActivity(status().activity().at(items, bytes));
-    // No attempt resumes from this checkpoint. It shows whether the job gets further than before.
-    save(
-        items > next.checkpoint().items()
-            ? next.withCheckpoint(new SourceCursor.Checkpoint(0, items, items, bytes), "")
-            : next);
-    if (more) {
-      return repeatedWork();
+    // No attempt resumes from this checkpoint. It holds the most items that any attempt has
+    // copied, and raising it resets the count of attempts.
+    if (items > next.checkpoint().items()) {
+      SourceCursor.Checkpoint furthest = new SourceCursor.Checkpoint(0, items, items, bytes);
+      next = next.withCheckpoint(furthest, /* source= */ "");
     }
+    save(next);
+  }
+
+  /** Ends the data files and publishes their manifest, if this attempt still owns the job. */
+  private Step commit(DataFileWriter writer) {
     closeInput.run();
     Manifest manifest =
         new Manifest(
@@ -139,6 +160,7 @@ final class WriteHandler extends BackupJobHandler {
     return finish(manifest);
   }
 
+  /** Deletes the files of earlier attempts, and creates the writer of this one. */
   private DataFileWriter prepareWriter() {
     BackupStore store = context.writableStore(job());
     // Confirm ownership after listing. The list then cannot contain the files of a successor.
@@ -148,6 +170,7 @@ final class WriteHandler extends BackupJobHandler {
     if (job().kind() == BackupJob.Kind.EXPORT) {
       store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);
     } else {
+      // A server that cannot decrypt the store's saved state would write under the wrong key.
       SavedState.requireKeys(store);
     }
     return new DataFileWriter(
@@ -162,7 +185,7 @@ final class WriteHandler extends BackupJobHandler {
   private long openSnapshot() {
     TableDefinition table = job().table();
     LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
-    // Read before the snapshot opens, so that everything in it is older.
+    // List the table's backups and archives first, so that all are older than the snapshot.
     Predecessors predecessors =
         job().kind() == BackupJob.Kind.BACKUP
             ? new Predecessors(context.store(job()), table)
@@ -190,7 +213,11 @@ final class WriteHandler extends BackupJobHandler {
     return context.host().estimateItems(located);
   }
 
-  /** Returns the position of a snapshot that has just been opened. */
+  /**
+   * Places a snapshot that has just been opened in the order of the table's backups and archives,
+   * without trusting a clock. With point-in-time recovery, its place is at the end of the change
+   * log, so that the archive of later writes sorts after it.
+   */
   private Position position(Predecessors predecessors, TableDefinition table, String instance) {
     Position next =
         predecessors
@@ -207,16 +234,18 @@ final class WriteHandler extends BackupJobHandler {
         "Table '" + job().table().name() + "' was deleted before it could be read.");
   }
 
-  private boolean prepareSource() {
-    if (source == null) {
-      source = sources.open(job());
-      closeInput = source::close;
+  /** Does one step of the work that precedes reading the archive. Returns true once it is done. */
+  private boolean prepareArchive() {
+    if (archive == null) {
+      archive = sources.open(job());
+      closeInput = archive::close;
     }
-    return source.prepare(Deadline.after(STEP_DURATION));
+    return archive.prepare(Deadline.after(STEP_DURATION));
   }
 
-  private long openSource() {
-    ItemSource source = Objects.requireNonNull(this.source);
+  /** Opens the prepared archive and returns its estimated item count. */
+  private long openArchive() {
+    ItemSource source = Objects.requireNonNull(archive);
     SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
     closeInput = cursor::close;
     input = cursor::next;
@@ -225,10 +254,10 @@ final class WriteHandler extends BackupJobHandler {
         new Origin(
             "archive",
             Consistency.SNAPSHOT,
-            "",
-            false,
+            /* marker= */ "",
+            /* keyOrdered= */ false,
             Instant.parse(job().get(Parameter.TIME)),
-            null);
+            /* position= */ null);
     return source.estimatedItems();
   }
 

@@ -21,15 +21,27 @@ import io.stillpoint.protocol.error.ThrottledException;
 import io.stillpoint.protocol.validation.KeyValidation;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the executors' reads and writes to capacity units, takes these from the quotas, and
  * counts them as usage. Thread-safe.
+ *
+ * <p>The cost of a call is known only afterward. A call therefore first reserves the least that it
+ * can cost, and is later charged the rest. Amounts are in halves of a capacity unit. A null index
+ * stands for the table, whose capacity its local indexes share.
  */
 public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMeter, WriteMeter {
   /** The half units that a read reserves: the cost of a small, eventually consistent one. */
   private static final long MIN_READ = 1;
+
+  // Select the read or the write capacity.
+  private static final boolean READ = false;
+  private static final boolean WRITE = true;
+
+  /** The index name under which the usage counts an access to the table itself. */
+  private static final String NO_INDEX = "";
 
   @Override
   public void admitItems(TableHandle table, List<Map<String, AttributeValue>> keys) {
@@ -42,26 +54,26 @@ public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMe
   @Override
   public void admitPage(
       TableHandle table, @Nullable IndexDefinition index, List<AttributeValue> partition) {
-    // A query may name a value of any size, which the sample must not keep in memory.
+    // The usage keeps a sample of partition keys in memory, and a query may name one of any size.
     if (!partition.isEmpty() && partition.stream().allMatch(KeyValidation::fitsPartitionKey)) {
-      usage.addAccess(table.definition(), index == null ? "" : index.name(), partition);
+      usage.addAccess(table.definition(), index == null ? NO_INDEX : index.name(), partition);
     }
     admitReads(table, globalOrNull(index), 1);
   }
 
   private void admitReads(TableHandle table, @Nullable IndexDefinition index, int reads) {
-    ThrottledException error = quotas.check(table, index, false);
+    ThrottledException error = quotas.check(table, index, READ);
     if (error != null) {
       usage.addThrottle(table.definition());
       throw error;
     }
-    quotas.take(table.definition(), index, false, reads * MIN_READ);
+    quotas.take(table.definition(), index, READ, reads * MIN_READ);
   }
 
   @Override
   public void chargeItem(TableHandle table, long size, boolean consistent, boolean transactional) {
     Access access = transactional ? Access.TRANSACTIONAL_READ : CapacityUnits.read(consistent);
-    consume(table.definition(), null, false, CapacityUnits.halfUnits(access, size), MIN_READ);
+    consume(table.definition(), null, READ, CapacityUnits.halfUnits(access, size), MIN_READ);
   }
 
   @Override
@@ -71,7 +83,7 @@ public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMe
     for (long size : page.fetchedSizes()) {
       halfUnits += CapacityUnits.halfUnits(access, size);
     }
-    consume(table.definition(), globalOrNull(page.index()), false, halfUnits, MIN_READ);
+    consume(table.definition(), globalOrNull(page.index()), READ, halfUnits, MIN_READ);
   }
 
   @Override
@@ -83,10 +95,10 @@ public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMe
   @Override
   public @Nullable ThrottledException check(TableHandle table, ItemAction action) {
     addAccess(table.definition(), action.key());
-    ThrottledException error = quotas.check(table, null, true);
+    ThrottledException error = quotas.check(table, null, WRITE);
     for (IndexDefinition index : table.definition().maintainedIndexes()) {
       if (error == null && index.kind() == IndexDefinition.Kind.GLOBAL) {
-        error = quotas.check(table, index, true);
+        error = quotas.check(table, index, WRITE);
       }
     }
     if (error != null) {
@@ -97,12 +109,12 @@ public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMe
 
   @Override
   public void reserve(TableHandle table, ItemAction action, boolean transactional) {
-    quotas.take(table.definition(), null, true, minimum(action, transactional));
+    quotas.take(table.definition(), null, WRITE, minimum(action, transactional));
   }
 
   @Override
   public void refund(TableHandle table, ItemAction action, boolean transactional) {
-    quotas.take(table.definition(), null, true, -minimum(action, transactional));
+    quotas.take(table.definition(), null, WRITE, -minimum(action, transactional));
   }
 
   @Override
@@ -110,26 +122,31 @@ public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMe
       TableHandle table, ItemAction action, boolean transactional, @Nullable WriteResult result) {
     TableDefinition definition = table.definition();
     long reserved = minimum(action, transactional);
-    long halfUnits =
-        result == null
-            ? reserved
-            : WriteCapacity.halfUnits(
-                write(transactional),
-                result,
-                (index, amount) ->
-                    consume(definition, definition.index(index).orElseThrow(), true, amount, 0));
-    consume(definition, null, true, halfUnits, reserved);
+    if (result == null) {
+      // A condition has failed or the outcome is unknown, which costs what was reserved.
+      consume(definition, null, WRITE, reserved, reserved);
+      return;
+    }
+    // Nothing was reserved on the global indexes.
+    BiConsumer<String, Long> chargeGlobalIndex =
+        (index, amount) ->
+            consume(definition, definition.index(index).orElseThrow(), WRITE, amount, 0);
+    long tableHalfUnits =
+        WriteCapacity.halfUnits(writeAccess(transactional), result, chargeGlobalIndex);
+    consume(definition, null, WRITE, tableHalfUnits, reserved);
   }
 
+  /** Returns the least that a write can cost. Only a put tells its item's size in advance. */
   private static long minimum(ItemAction action, boolean transactional) {
     return CapacityUnits.halfUnits(
-        write(transactional), action instanceof PutAction put ? put.item().size() : 0);
+        writeAccess(transactional), action instanceof PutAction put ? put.item().size() : 0);
   }
 
-  private static Access write(boolean transactional) {
+  private static Access writeAccess(boolean transactional) {
     return transactional ? Access.TRANSACTIONAL_WRITE : Access.WRITE;
   }
 
+  /** Counts the whole cost as usage, and takes from the quota what was not reserved. */
   private void consume(
       TableDefinition table,
       @Nullable IndexDefinition index,
@@ -143,7 +160,7 @@ public record CapacityMeter(Quotas quotas, UsageTracker usage) implements ReadMe
   }
 
   private void addAccess(TableDefinition table, Map<String, AttributeValue> key) {
-    usage.addAccess(table, "", List.of(requireNonNull(key.get(table.key().hash().name()))));
+    usage.addAccess(table, NO_INDEX, List.of(requireNonNull(key.get(table.key().hash().name()))));
   }
 
   private static @Nullable IndexDefinition globalOrNull(@Nullable IndexDefinition index) {

@@ -68,42 +68,69 @@ public final class ConnectionLimiter {
     return decision;
   }
 
-  private Decision evictOne(int limit, long now) {
+  /**
+   * What one look at all connections has found. Only those that are neither busy nor evicted are
+   * candidates for an eviction.
+   *
+   * @param staying the connections that have not been evicted, including the busy ones
+   * @param unauthenticated the number of unauthenticated candidates
+   */
+  private record Survey(
+      int staying,
+      int unauthenticated,
+      @Nullable Client slowestUnauthenticated,
+      @Nullable Client slowestAuthenticated) {}
+
+  private Survey survey() {
     int staying = 0;
-    int strangers = 0;
-    Client stranger = null;
-    Client known = null;
+    int unauthenticated = 0;
+    Client slowestUnauthenticated = null;
+    Client slowestAuthenticated = null;
     for (Client client : clients) {
       staying += client.evicted ? 0 : 1;
       if (client.evicted || client.busy) {
         continue;
       }
       if (client.authenticated) {
-        known = slower(known, client);
+        slowestAuthenticated = slower(slowestAuthenticated, client);
       } else {
-        strangers++;
-        stranger = slower(stranger, client);
+        unauthenticated++;
+        slowestUnauthenticated = slower(slowestUnauthenticated, client);
       }
     }
+    return new Survey(staying, unauthenticated, slowestUnauthenticated, slowestAuthenticated);
+  }
+
+  /** Evicts a connection, unless earlier evictions have made room already. */
+  private Decision evictOne(int limit, long now) {
+    Survey survey = survey();
+    int staying = survey.staying();
     if (staying >= limit) {
-      long grace = Math.max(MIN_GRACE_NANOS, limit * GRACE_NANOS_PER_CONNECTION);
-      long cutoff = now - Math.min(grace, MAX_GRACE_NANOS);
-      // Every new connection starts unauthenticated, so those keep a quarter of the limit.
-      boolean crowded = strangers > limit / 4;
-      Client victim = crowded || isOlder(stranger, cutoff) ? stranger : known;
-      if (victim == null || !isOlder(victim, cutoff)) {
+      // Every new connection starts unauthenticated, so those may displace authenticated ones
+      // until they hold a quarter of the limit. Beyond that, they only displace each other.
+      boolean crowded = survey.unauthenticated() > limit / 4;
+      Client victim = survey.slowestUnauthenticated();
+      if (!crowded && !isPastGrace(victim, limit, now)) {
+        victim = survey.slowestAuthenticated();
+      }
+      if (victim == null || !isPastGrace(victim, limit, now)) {
+        // Unauthenticated requests renew no grace period, so a crowd will yield a victim.
+        // Authenticated clients can keep their connections in use indefinitely.
         return crowded || now - lastAdmission < MAX_WAIT_NANOS ? Decision.WAIT : Decision.REJECT;
       }
       victim.evict();
       staying--;
     }
+    // One eviction is not enough if the limit has been lowered.
     return staying < limit && clients.size() - limit < MAX_CLOSING ? Decision.ADMIT : Decision.WAIT;
   }
 
-  private static boolean isOlder(@Nullable Client client, long cutoff) {
-    return client != null && client.graceStart - cutoff < 0;
+  private static boolean isPastGrace(@Nullable Client client, int limit, long now) {
+    long grace = Math.max(MIN_GRACE_NANOS, limit * GRACE_NANOS_PER_CONNECTION);
+    return client != null && now - client.graceStart > Math.min(grace, MAX_GRACE_NANOS);
   }
 
+  /** Returns the client that has kept the server waiting for longer. */
   private static Client slower(@Nullable Client one, Client other) {
     return one == null || other.progress() - one.progress() < 0 ? other : one;
   }

@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the keys that the stream names again from the source. Keys that have to wait are stored as
- * dirty keys, so that the stream never has to. Not thread-safe.
+ * Brings the copy up to date for the keys that the stream reports as changed, by reading their
+ * items from the source. A key that cannot be read at once is stored in the copy as a dirty key, so
+ * that the stream can move on. {@link #drain} works off the dirty keys in passes. Not thread-safe.
  */
 final class ChangedKeys {
   private final TableData copy;
@@ -28,7 +29,10 @@ final class ChangedKeys {
   /** Where the pass over the stored keys continues, or null between passes. */
   private @Nullable EntryKey from;
 
+  /** How far the stream was read when the pass began. Its end brings the copy up to this time. */
   private Instant passCovers = Instant.EPOCH;
+
+  /** Whether another pass is needed, because a key may have been stored behind {@link #from}. */
   private boolean storedDuringPass;
 
   ChangedKeys(SourceReader reader, TableSink updates, Checkpoint checkpoint) {
@@ -42,7 +46,8 @@ final class ChangedKeys {
   void add(List<EntryKey> keys, Deadline until) {
     int done = 0;
     try {
-      // The first copy could overwrite a newer version, if it loads from an export.
+      // Until the first copy is complete, keys are only stored: an export that is still loading
+      // could overwrite the newer version.
       while (checkpoint.firstCopy() == null && done < keys.size() && !until.hasPassed()) {
         int end = Math.min(keys.size(), done + reader.readLimit());
         apply(keys.subList(done, end));

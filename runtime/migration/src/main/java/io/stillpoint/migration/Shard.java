@@ -16,8 +16,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Reads one shard of the source's stream, and detects records that it has missed. */
+/**
+ * Reads one shard of the source's stream, and detects records that it has missed.
+ *
+ * <p>GetRecords can return an empty page in the middle of a shard, and does not say whether more
+ * records follow. A shard therefore counts as read up to the present only after a run of empty
+ * pages, which is the longer the older its last record is.
+ */
 final class Shard {
   /** DynamoDB keeps records for 24 hours. The last hour is a margin for differing clocks. */
   static final Duration RETENTION = Duration.ofHours(23);
@@ -61,7 +68,7 @@ final class Shard {
   /** Where reading continues; empty if the shard is closed or has to be opened. */
   private String iterator = "";
 
-  /** An empty page need not be the end of a shard, so this many must follow before it counts. */
+  /** How many more empty pages it takes until the shard counts as read up to the present. */
   private long emptyPagesNeeded;
 
   /** The number of pages since a client's last change. Not stored. */
@@ -106,6 +113,7 @@ final class Shard {
       return false;
     }
     if (status == Status.REOPENED && (iterator.isEmpty() || emptyPagesNeeded == 0)) {
+      // The shard has been read to its end, and the last known record has not come again.
       throw trimmed();
     } else if (iterator.isEmpty()) {
       status = Status.CLOSED;
@@ -115,30 +123,40 @@ final class Shard {
     return changed;
   }
 
-  /**
-   * Gets an iterator. A quiet shard has no untrimmed record to resume at, so it is read again from
-   * its start, which {@link #readTo} shows to be early enough.
-   */
+  /** Gets the shard's first iterator, or replaces one that has expired. */
   private void open(SourceTable source, String streamArn, Instant now) {
-    boolean latest = status == Status.UNANCHORED;
     boolean resumes = !sequence.equals(NO_RECORD) && position.plus(RETENTION).isAfter(now);
-    iterator =
-        text(
-            source.call(
-                "GetShardIterator",
-                out ->
-                    out.member("StreamArn", streamArn)
-                        .member("ShardId", id)
-                        .member(
-                            "ShardIteratorType",
-                            latest ? "LATEST" : resumes ? "AT_SEQUENCE_NUMBER" : "TRIM_HORIZON")
-                        .member("SequenceNumber", resumes ? sequence : null)),
-            "ShardIterator");
+    if (status == Status.UNANCHORED) {
+      iterator = requestIterator(source, streamArn, "LATEST", null);
+      readTo = now;
+      emptyPagesNeeded = 0;
+    } else if (resumes) {
+      iterator = requestIterator(source, streamArn, "AT_SEQUENCE_NUMBER", sequence);
+      // Wait as long as possible for that record, because its absence stops the migration.
+      emptyPagesNeeded = MAX_EMPTY_PAGES;
+    } else {
+      // There is no untrimmed record to resume at. The oldest record is early enough, because
+      // poll() has checked that readTo is within the retention period.
+      iterator = requestIterator(source, streamArn, "TRIM_HORIZON", null);
+      emptyPagesNeeded = emptyPagesUntil(now);
+    }
     status = resumes ? Status.REOPENED : Status.OPEN;
-    readTo = latest ? now : readTo;
-    emptyPagesNeeded = latest ? 0 : resumes ? MAX_EMPTY_PAGES : emptyPagesUntil(now);
   }
 
+  private String requestIterator(
+      SourceTable source, String streamArn, String type, @Nullable String sequenceNumber) {
+    JsonFields response =
+        source.call(
+            "GetShardIterator",
+            out ->
+                out.member("StreamArn", streamArn)
+                    .member("ShardId", id)
+                    .member("ShardIteratorType", type)
+                    .member("SequenceNumber", sequenceNumber));
+    return text(response, "ShardIterator");
+  }
+
+  /** Passes on the keys of a page. Returns whether it has a new record of a client's change. */
   private boolean read(List<JsonFields> records, Instant now, Consumer<JsonFields> keys) {
     BigInteger known = new BigInteger(sequence);
     boolean advanced = false;
@@ -149,30 +167,40 @@ final class Shard {
       BigInteger number = new BigInteger(change.text("SequenceNumber"));
       if (number.compareTo(known) > 0) {
         if (status == Status.REOPENED) {
+          // A new record has come before the last known one, so that one is gone.
           throw trimmed();
         }
         known = number;
         sequence = change.text("SequenceNumber");
-        long created = number(change, "ApproximateCreationDateTime");
-        position =
-            created == 0 || created > now.getEpochSecond() ? now : Instant.ofEpochSecond(created);
+        position = creationTime(change, now);
         advanced = true;
         // TTL goes on at a fenced source, and the copy's own TTL will delete the same items.
         changed |= !text(child(record, "userIdentity"), "Type").equals("Service");
       } else if (status == Status.REOPENED) {
+        // A known record has come again, so nothing after it was trimmed.
         status = Status.OPEN;
         advanced = true;
       }
     }
-    boolean full = records.size() >= PAGE_RECORDS;
-    emptyPagesNeeded =
-        Math.max(full ? 1 : 0, advanced ? emptyPagesUntil(now) : emptyPagesNeeded - 1);
-    Instant reached = advanced || emptyPagesNeeded > 0 ? position : now;
+    // Progress starts a new run of empty pages. Any other page counts as an empty one.
+    long needed = advanced ? emptyPagesUntil(now) : emptyPagesNeeded - 1;
+    // More records probably wait behind a full page, however recent its last one is.
+    int atLeast = records.size() >= PAGE_RECORDS ? 1 : 0;
+    emptyPagesNeeded = Math.max(atLeast, needed);
+
+    boolean reachedPresent = !advanced && emptyPagesNeeded == 0;
+    Instant reached = reachedPresent ? now : position;
     readTo = reached.isAfter(readTo) ? reached : readTo;
     return changed;
   }
 
-  /** Allows for one empty page for each minute that lies ahead. */
+  /** Returns the time of a record, or {@code now} if it has none or one in the future. */
+  private static Instant creationTime(JsonFields change, Instant now) {
+    long seconds = number(change, "ApproximateCreationDateTime");
+    return seconds == 0 || seconds > now.getEpochSecond() ? now : Instant.ofEpochSecond(seconds);
+  }
+
+  /** Allows for one empty page for each minute between {@link #position} and now. */
   private long emptyPagesUntil(Instant now) {
     long minutes = Duration.between(position, now).toMinutes() - CLOCK_TOLERANCE_MINUTES;
     return Math.max(0, Math.min(MAX_EMPTY_PAGES, minutes));

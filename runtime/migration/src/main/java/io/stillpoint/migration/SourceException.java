@@ -10,6 +10,20 @@ final class SourceException extends RuntimeException {
   /** Takes the place of the error type if the source has rejected its own LastEvaluatedKey. */
   static final String CURSOR_REFUSED = "CursorRefused";
 
+  /** Takes the place of the error type if the migration itself has found the problem. */
+  private static final String NO_ERROR_TYPE = "";
+
+  /** The kinds of failure, from the least to the most important. */
+  private enum Severity {
+    SOURCE_RETRYABLE,
+    SOURCE_FATAL,
+    /**
+     * A write to the local table failed, but may still be applied later. The job must learn of it,
+     * to raise the table's revision before it writes again.
+     */
+    LOCAL_WRITE
+  }
+
   private final String type;
   private final boolean fatal;
 
@@ -21,22 +35,20 @@ final class SourceException extends RuntimeException {
 
   /** Creates a failure that no retry can repair, and that therefore stops the migration. */
   static SourceException fatal(String message) {
-    return new SourceException("", message, true);
+    return new SourceException(NO_ERROR_TYPE, message, true);
   }
 
   static SourceException unanswered(String message) {
     return new SourceException(NO_ANSWER, message, false);
   }
 
-  /**
-   * Ranks the failures of calls that ran at once. A failure of the copy ranks highest, because only
-   * it makes the job fence its own loads.
-   */
+  /** Ranks the failures of calls that ran at once. Only the highest is reported. */
+  @SuppressWarnings("EnumOrdinal")
   static int severity(RuntimeException failure) {
     if (failure instanceof SourceException source) {
-      return source.isFatal() ? 1 : 0;
+      return (source.isFatal() ? Severity.SOURCE_FATAL : Severity.SOURCE_RETRYABLE).ordinal();
     }
-    return 2;
+    return Severity.LOCAL_WRITE.ordinal();
   }
 
   /** Returns whether the source answered with this DynamoDB error. */

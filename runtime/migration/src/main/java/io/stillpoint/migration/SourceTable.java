@@ -96,23 +96,30 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
       if (reply.status() == 200) {
         return response;
       }
+      // The type has the form NAMESPACE#NAME.
       String type = text(response, "__type").replaceFirst(".*#", "");
-      if (!(reply.status() >= 500 || THROTTLING.contains(type)) || !backOff(retries)) {
-        // Later lines quote a badly signed request, including its session token.
-        String message = (text(response, "message") + text(response, "Message")).split("\n", 2)[0];
-        String cause =
-            type.isEmpty()
-                ? "HTTP status " + reply.status() + " without a DynamoDB error. Check the URL."
-                : type + ":";
+      boolean temporary = reply.status() >= 500 || THROTTLING.contains(type);
+      if (!temporary || !backOff(retries)) {
         // A source may reject a position as invalid after a restore of its database.
-        throw new SourceException(
-            type,
-            (failed + cause + " " + message).strip(),
-            FATAL.contains(type) || (stream && type.equals("ValidationException")));
+        boolean fatal = FATAL.contains(type) || (stream && type.equals("ValidationException"));
+        throw new SourceException(type, (failed + describeError(type, reply)).strip(), fatal);
       }
     }
   }
 
+  private static String describeError(String type, SourceResponses.Response reply) {
+    // DynamoDB spells this member in either way, depending on the error.
+    String message = text(reply.body(), "message") + text(reply.body(), "Message");
+    // Later lines quote a badly signed request, including its session token.
+    String firstLine = message.split("\n", 2)[0];
+    String cause =
+        type.isEmpty()
+            ? "HTTP status " + reply.status() + " without a DynamoDB error. Check the URL."
+            : type + ":";
+    return cause + " " + firstLine;
+  }
+
+  /** Pauses before a retry. Returns false if no retry is left, or the thread is interrupted. */
   private static boolean backOff(int retries) {
     long nanos = BACKOFF.delay(retries).toNanos();
     return retries < RETRIES
@@ -286,9 +293,10 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
   /** Returns the text of an optional string or number, or else an empty string. */
   static String text(JsonFields json, String name) {
     Json value = json.object().get(name);
-    return value instanceof Json.Str text
-        ? text.value()
-        : value instanceof Json.Num number ? number.text() : "";
+    if (value instanceof Json.Str text) {
+      return text.value();
+    }
+    return value instanceof Json.Num number ? number.text() : "";
   }
 
   /** Returns an optional number without its fraction, or else 0. */

@@ -158,6 +158,7 @@ public final class Database {
       if (path != null) {
         FileMonitor monitor = new FileMonitor(path);
         Connection checkpoints = Connection.openWriter(path);
+        opened.add(checkpoints);
         checkpoints.enableWal();
         database.onDisk = new OnDisk(monitor, new Checkpointer(path, checkpoints, database.writer));
       }

@@ -160,6 +160,7 @@ final class Writer {
     } else if (!queue.offer(task)) {
       task.markNotApplied("the write queue is full (" + QUEUE_CAPACITY + " operations)");
     } else if (stopReason != null) {
+      // The writer stopped after the first check, and may already have emptied the queue.
       rejectQueued();
     }
     return task;
@@ -230,28 +231,33 @@ final class Writer {
       return;
     }
     Checkpointer.Progress log = Checkpointer.status(connection);
-    if (checkpointRequested
-        || (log.remaining() >= CHECKPOINT_BYTES
-            && log.walBytes() - pinnedWalBytes >= CHECKPOINT_BYTES)) {
-      if (checkpointRequested) {
-        checkpointRequested = false;
-        connection.limitLogFile(logFileBytes.getAsLong());
-      }
-      long start = nanoTime.getAsLong();
-      // If this checkpoint fails, retry when the WAL has grown, not after every transaction.
-      pinnedWalBytes = log.walBytes();
-      Checkpointer.Progress progress = Checkpointer.passive(connection);
-      pinnedWalBytes = progress.isComplete() ? 0 : progress.walBytes();
-      checkpointDeferred = progress.isLarge() && !progress.isComplete();
-      long nanos = nanoTime.getAsLong() - start;
-      if (nanos > SLOW_NANOS) {
-        listener.onSlowWrite(
-            "writers waited "
-                + millis(nanos)
-                + " for a checkpoint of "
-                + progress.walBytes()
-                + " bytes");
-      }
+    if (checkpointRequested) {
+      checkpointRequested = false;
+      connection.limitLogFile(logFileBytes.getAsLong());
+      checkpoint(log);
+    } else if (log.remaining() >= CHECKPOINT_BYTES
+        && log.walBytes() - pinnedWalBytes >= CHECKPOINT_BYTES) {
+      // An open reader can keep a checkpoint from completing. The second test spaces the retries.
+      checkpoint(log);
+    }
+  }
+
+  /** Copies as much of the WAL to the database file as open readers allow. Writes wait for it. */
+  private void checkpoint(Checkpointer.Progress log) throws SQLException {
+    long start = nanoTime.getAsLong();
+    // If this checkpoint fails, retry when the WAL has grown, not after every transaction.
+    pinnedWalBytes = log.walBytes();
+    Checkpointer.Progress progress = Checkpointer.passive(connection);
+    pinnedWalBytes = progress.isComplete() ? 0 : progress.walBytes();
+    checkpointDeferred = progress.isLarge() && !progress.isComplete();
+    long nanos = nanoTime.getAsLong() - start;
+    if (nanos > SLOW_NANOS) {
+      listener.onSlowWrite(
+          "writers waited "
+              + millis(nanos)
+              + " for a checkpoint of "
+              + progress.walBytes()
+              + " bytes");
     }
   }
 
@@ -277,6 +283,7 @@ final class Writer {
         }
       }
     } catch (SQLException e) {
+      // If BEGIN failed, the first task has not joined the group.
       firstTask.markNotApplied(listener.describe(e));
       failGroup(e, false);
       return;

@@ -39,10 +39,13 @@ final class EntryRing {
   private static final int MAX_RECORD_BYTES = 16 << 10;
   private static final int RECORD_OVERHEAD = 2 * Integer.BYTES + WriteId.LENGTH;
 
+  /** Always counts as overwritten, because the head starts more than a full ring beyond it. */
+  private static final long NO_RECORD = 0;
+
   private final ByteBuffer[] segments;
   private final long capacity;
 
-  /** The log position of each slot's record. Position 0 always counts as overwritten. */
+  /** The log position of each slot's record, or {@link #NO_RECORD}. */
   private final long[] slots;
 
   /** The log position of the next record. It only grows. */
@@ -78,10 +81,11 @@ final class EntryRing {
     ByteBuffer record = find(key);
     if (entry == null || recordBytes(key, entry) > MAX_RECORD_BYTES) {
       if (record != null) {
-        slots[key.hash() % slots.length] = 0;
+        slots[key.hash() % slots.length] = NO_RECORD;
       }
       return;
     }
+    // Overwrite the record in place if its value is at least as long as the new one.
     if (record == null || record.getInt(record.position()) < entry.value().length()) {
       record = append(key, recordBytes(key, entry));
     }
@@ -106,6 +110,7 @@ final class EntryRing {
   /** Returns the segment with the key's record, positioned after the key, or null. */
   private @Nullable ByteBuffer find(CacheKey key) {
     long position = slots[key.hash() % slots.length];
+    // The head overwrites a record once it has gone around the ring.
     if (head - position > capacity) {
       return null;
     }

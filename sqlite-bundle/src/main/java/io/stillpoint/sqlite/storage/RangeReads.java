@@ -36,7 +36,10 @@ final class RangeReads {
         connection, List.of(request.table()), () -> scan(connection, request));
   }
 
-  /** Reads a page of a segment through its index. Returns empty unless that is complete. */
+  /**
+   * Reads a page of a parallel scan's segment through the {@link SegmentIndex}, which groups keys
+   * into buckets by the first byte of their hash. Returns empty until that index is fully built.
+   */
   Optional<Page> indexedPage(Connection connection, RangeRequest request) throws SQLException {
     return reads.withRevisionCheck(
         connection, List.of(request.table()), () -> scanIndex(connection, request));
@@ -56,6 +59,7 @@ final class RangeReads {
     Arrays.stream(buckets).forEach(bucket -> bucketBytes.put((byte) bucket));
     PreparedStatement select =
         connection.prepare(select(request.fetch()) + index.from(buckets.length));
+    // Parameters 1 to 3 are the first key and the first and last hash. A scan has no end key.
     Bounds.of(relation, request.range()).bind(select);
     select.setBytes(4, bucketBytes.array());
     return Optional.of(read(select, row, relation, request));

@@ -35,6 +35,8 @@ public final class Deployment implements Closeable {
 
   private final Backend backend;
   private final WorkloadOptions options;
+
+  /** What to close, newest first. Once the server has started, it is the first. */
   private final Deque<Closeable> resources = new ArrayDeque<>();
 
   private final Scratch folder;
@@ -55,13 +57,14 @@ public final class Deployment implements Closeable {
     ServerProcess server = startServer(folder);
     BenchTable.createTable(server.client());
     BenchTable.createIndexedTable(server.client());
-    // This build's backend could migrate the database to a schema that another build rejects.
+    // With --build, the server is of another build. Opening its database in this JVM could migrate
+    // it to a schema that the server rejects, so it is loaded over HTTP.
     if (database == null || options.items <= MAX_HTTP_ITEMS || !options.build.isEmpty()) {
       for (var table : tables().entrySet()) {
         BenchTable.load(server.client(), table.getKey(), table.getValue(), options.partitions());
       }
     } else {
-      resources.pop().close();
+      stopServer();
       try (BackendInstance instance = database.call()) {
         StorageEngine storage = instance.storage();
         for (var table : tables().entrySet()) {
@@ -80,7 +83,7 @@ public final class Deployment implements Closeable {
 
   /** Replaces the server with a new process, whose code is not compiled yet. */
   public ServerProcess restart() throws IOException, InterruptedException {
-    resources.pop().close();
+    stopServer();
     ServerProcess.cacheClasses(options.build);
     return startServer(folder);
   }
@@ -156,6 +159,10 @@ public final class Deployment implements Closeable {
       server.shell().awaitInstances();
     }
     return server;
+  }
+
+  private void stopServer() throws IOException {
+    resources.pop().close();
   }
 
   @Override

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param table DELETING once the archive is {@linkplain #isFinal final}
  * @param latest the cycles hold every write before this time, and no such write can still commit
  * @param cycles at least one, oldest first; stored under the name "generations"
- * @param position that of the latest time; null until this version has continued the archive
+ * @param position that of the latest time; null if an earlier Stillpoint wrote the manifest
  * @param clockFaults the periods whose times do not tell what the table held
  */
 record Archive(
@@ -97,7 +97,7 @@ record Archive(
     return cycleAt(latest) >= 0;
   }
 
-  /** Returns the definition for an archive that is not final. */
+  /** Returns a definition without the status DELETING, which would mark an archive as final. */
   static TableDefinition open(TableDefinition table) {
     return table.status() == TableStatus.DELETING
         ? table.withStatus(TableStatus.ACTIVE, null)
@@ -133,11 +133,13 @@ record Archive(
         : Optional.of(new RecoveryWindow(folder(), table, earliest, latest));
   }
 
+  /** Returns the earliest time that the recovery period covers. */
   private Instant periodStart(Instant now) {
     Instant start =
         now.minus(Duration.ofDays(ChangeLogSettings.of(table).recoveryDays()))
             .truncatedTo(ChronoUnit.MILLIS);
     if (isFinal() && start.isAfter(latest)) {
+      // The deleted table's system backup needs the latest time, and may outlive the period.
       return Collections.max(List.of(latest, now.minus(BackupInfo.SYSTEM_RETENTION)));
     }
     return start;

@@ -45,9 +45,29 @@ import org.jspecify.annotations.Nullable;
  * meet in a {@link SpillFile}.
  */
 public final class ArchiveCheck extends Check {
+  // Where a version comes from: the scan, or the archive before or since the noted time.
   private static final byte SCANNED = 0;
   private static final byte EARLIER = 1;
   private static final byte LATER = 2;
+
+  /** The size of a value in the spill file: the side, the checksum and the key's location. */
+  private static final int VERSION_BYTES = Byte.BYTES + Integer.BYTES + Long.BYTES;
+
+  /** The checksum of an absent or deleted item. Those of all other items are odd. */
+  private static final int NO_ITEM = 0;
+
+  private static final long NO_TIME = -1;
+
+  /** Stands for a stored value that is too short to hold an item. It matches no archived one. */
+  private static final Bytes DAMAGED_ITEM = Bytes.utf8("damaged");
+
+  /** The phases of a {@link Replay}, in order. */
+  private enum Phase {
+    SCANNING,
+    AWAITING_ARCHIVE,
+    READING_ARCHIVE,
+    COMPARING
+  }
 
   private final ChangeLogs logs;
   private final BackupStore store;
@@ -57,8 +77,8 @@ public final class ArchiveCheck extends Check {
   /** Null until the archive can restore the table. */
   private @Nullable Replay replay;
 
-  /** The log's time that the archive must pass before the check goes on, or -1 if none is set. */
-  private long awaited = -1;
+  /** The log's time that the archive must pass before the check goes on. */
+  private long awaited = NO_TIME;
 
   public ArchiveCheck(
       ChangeLogs logs,
@@ -99,17 +119,24 @@ public final class ArchiveCheck extends Check {
     }
   }
 
-  /** Returns the archive once it can restore every write that was visible at the first call. */
+  /**
+   * Polls for the archive, and returns it once it can restore every write that was visible when the
+   * wait began. The next call then begins a new wait.
+   */
   private Optional<Archive> caughtUp(TableDefinition table, Deadline until) {
-    if (awaited < 0) {
+    if (awaited == NO_TIME) {
+      // The log's time covers all visible writes only once they are sequenced.
       awaited =
-          logs.withLog(table, log -> logs.sequencer().catchUp(log, until) ? log.head().time() : -1);
+          logs.withLog(
+              table, log -> logs.sequencer().catchUp(log, until) ? log.head().time() : NO_TIME);
     }
     Optional<Archive> archive =
         findArchive(table)
-            .filter(found -> awaited >= 0 && WriteTimes.of(found.latest()) > awaited)
+            .filter(found -> awaited != NO_TIME && WriteTimes.of(found.latest()) > awaited)
             .filter(found -> isUsedByRestores(found, table));
-    awaited = archive.isPresent() ? -1 : awaited;
+    if (archive.isPresent()) {
+      awaited = NO_TIME;
+    }
     return archive;
   }
 
@@ -146,30 +173,50 @@ public final class ArchiveCheck extends Check {
     }
   }
 
-  /** What both sides hold under one key. A checksum of 0 stands for no item. */
+  /** The checksums of what the table and the archive hold under one key. */
   private static final class Versions {
-    int scanned;
-    int archived;
+    int scanned = NO_ITEM;
+
+    /** The archive's state at the noted time. */
+    int archived = NO_ITEM;
+
+    /** Whether the scan found a version that was written since the noted time. */
     boolean matchesLater;
 
-    /** The offset in the key file if the key was scanned; otherwise a file and a position in it. */
-    long source;
+    /**
+     * Where a report finds the key, of which the spill file has only a digest. For a scanned item,
+     * this is an offset in the file of scanned keys. Otherwise the high half is the index of an
+     * archive file, and the low half is that of a version in it.
+     */
+    long keyLocation;
 
-    void add(byte side, int checksum, long from) {
-      source = scanned == 0 ? from : source;
-      scanned = side == SCANNED ? checksum : scanned;
-      archived = side == EARLIER ? checksum : archived;
-      matchesLater |= side == LATER && checksum == scanned;
+    /** Adds a version. The scanned one must come first, and then the archive's, oldest first. */
+    void add(byte side, int checksum, long location) {
+      if (scanned == NO_ITEM) {
+        keyLocation = location;
+      }
+      if (side == SCANNED) {
+        scanned = checksum;
+      } else if (side == EARLIER) {
+        archived = checksum;
+      } else if (checksum == scanned) {
+        matchesLater = true;
+      }
     }
   }
 
+  /** The comparison itself, which begins once the archive has caught up for the first time. */
   private final class Replay {
+    /** The manifest from before the scan. Its latest time is the noted time. */
     private final Archive start;
+
     private final SpillFile versions;
+
+    /** The scanned keys, each preceded by its length. */
     private final FileChannel keys = SpillFile.openTemporary();
+
     private final List<ArchiveFile> files = new ArrayList<>();
-    private boolean scanned;
-    private boolean listed;
+    private Phase phase = Phase.SCANNING;
     private int nextFile;
 
     Replay(Archive start) throws IOException {
@@ -179,26 +226,27 @@ public final class ArchiveCheck extends Check {
               .skip(start.cycleAt(start.latest()))
               .mapToLong(cycle -> cycle.base().versions() + cycle.log().versions())
               .sum();
-      versions = new SpillFile(archived + estimatedItems, 1 + Integer.BYTES + Long.BYTES);
+      versions = new SpillFile(archived + estimatedItems, VERSION_BYTES);
     }
 
     State step(TableData data, int limit, Deadline until) throws IOException {
       TableDefinition table = data.copy().definition();
-      if (!scanned) {
-        scan(read(data, Spaces.ITEMS, limit));
-      } else if (!listed) {
-        caughtUp(table, until).ifPresent(this::listFiles);
-        return listed ? State.MORE : State.WAITING;
-      } else if (nextFile < files.size()) {
-        long source = (long) nextFile << Integer.SIZE;
-        long noted = WriteTimes.of(start.latest());
-        for (ItemVersion version : files.get(nextFile++).read(store)) {
-          add(version.digest(), version.time() < noted ? EARLIER : LATER, version.json(), source++);
+      return switch (phase) {
+        case SCANNING -> {
+          scan(read(data, Spaces.ITEMS, limit));
+          yield State.MORE;
         }
-      } else if (!compareNext(table)) {
-        return State.DONE;
-      }
-      return State.MORE;
+        case AWAITING_ARCHIVE -> {
+          Optional<Archive> archive = caughtUp(table, until);
+          archive.ifPresent(this::listFiles);
+          yield archive.isPresent() ? State.MORE : State.WAITING;
+        }
+        case READING_ARCHIVE -> {
+          readNextFile();
+          yield State.MORE;
+        }
+        case COMPARING -> compareNext(table) ? State.MORE : State.DONE;
+      };
     }
 
     private void scan(Page page) throws IOException {
@@ -209,7 +257,7 @@ public final class ArchiveCheck extends Check {
         Bytes json =
             item.value().length() > EntryHeader.LENGTH
                 ? ItemEntry.jsonBytes(item.value())
-                : Bytes.utf8("damaged");
+                : DAMAGED_ITEM;
         add(KeyCodec.digest(item.key()), SCANNED, json, offset + out.size());
         Bytes key = item.key().joined();
         out.writeInt(key.length());
@@ -217,14 +265,29 @@ public final class ArchiveCheck extends Check {
       }
       out.flush();
       advance(Spaces.ITEMS, page.entries());
-      scanned = !page.more();
+      if (!page.more()) {
+        phase = Phase.AWAITING_ARCHIVE;
+      }
     }
 
-    private void add(Bytes digest, byte side, Bytes json, long source) throws IOException {
-      int checksum = json.isEmpty() ? 0 : checksum(json) | 1;
-      versions.add(digest, value -> value.put(side).putInt(checksum).putLong(source));
+    private void readNextFile() throws IOException {
+      long location = (long) nextFile << Integer.SIZE;
+      ArchiveFile file = files.get(nextFile++);
+      if (nextFile == files.size()) {
+        phase = Phase.COMPARING;
+      }
+      long noted = WriteTimes.of(start.latest());
+      for (ItemVersion version : file.read(store)) {
+        add(version.digest(), version.time() < noted ? EARLIER : LATER, version.json(), location++);
+      }
     }
 
+    private void add(Bytes digest, byte side, Bytes json, long keyLocation) throws IOException {
+      int checksum = json.isEmpty() ? NO_ITEM : checksum(json) | 1;
+      versions.add(digest, value -> value.put(side).putInt(checksum).putLong(keyLocation));
+    }
+
+    /** Lists the base copy that serves the noted time, and the logs from its cycle on. */
     private void listFiles(Archive archive) {
       if (!archive.id().equals(start.id()) || archive.cycleAt(start.latest()) < 0) {
         throw new TransientException("The archive has been replaced.");
@@ -233,9 +296,10 @@ public final class ArchiveCheck extends Check {
           archive.cycles().subList(archive.cycleAt(start.latest()), archive.cycles().size());
       files.addAll(cycles.get(0).base().files(store, archive.folder()));
       cycles.forEach(cycle -> files.addAll(cycle.log().files(store, archive.folder())));
-      listed = true;
+      phase = files.isEmpty() ? Phase.COMPARING : Phase.READING_ARCHIVE;
     }
 
+    /** Compares one partition of the spill file. Returns false if none was left. */
     private boolean compareNext(TableDefinition table) throws IOException {
       Map<UUID, Versions> byKey = new HashMap<>();
       boolean found =
@@ -253,9 +317,10 @@ public final class ArchiveCheck extends Check {
     }
 
     private String describe(TableDefinition table, Versions key) {
-      if (key.scanned == 0) {
-        Bytes json =
-            files.get((int) (key.source >> Integer.SIZE)).read(store).get((int) key.source).json();
+      if (key.scanned == NO_ITEM) {
+        int fileIndex = (int) (key.keyLocation >> Integer.SIZE);
+        int versionIndex = (int) key.keyLocation;
+        Bytes json = files.get(fileIndex).read(store).get(versionIndex).json();
         try {
           return "Extra item in the archive: "
               + format(table, ItemEntry.key(table.key(), CanonicalJson.decodeItem(json)));
@@ -265,8 +330,8 @@ public final class ArchiveCheck extends Check {
       }
       try {
         DataInputStream in =
-            new DataInputStream(Channels.newInputStream(keys.position(key.source)));
-        return (key.archived == 0 ? "Missing" : "Different")
+            new DataInputStream(Channels.newInputStream(keys.position(key.keyLocation)));
+        return (key.archived == NO_ITEM ? "Missing" : "Different")
             + " item in the archive: "
             + format(table, EntryKey.split(Bytes.wrap(in.readNBytes(in.readInt()))));
       } catch (IOException e) {

@@ -39,20 +39,30 @@ import org.jspecify.annotations.Nullable;
 final class ArchivePass {
   static final int PAGE_ITEMS = 2_000;
 
+  /** The time allowed for copying items, and for each wait for the sequencer. */
   private static final Duration SLICE = Duration.ofSeconds(1);
 
   private final ChangeLogs logs;
   private final BackupStore store;
   private final BatchSizer pages;
   private final ArchiverState previous;
+
+  /** Identifies the enabling of point-in-time recovery that the archive belongs to. */
   private final long recoveryId;
+
   private final List<ItemVersion> items = new ArrayList<>();
   private final List<ItemVersion> changes = new ArrayList<>();
   private TableDefinition table;
   private @Nullable EntryKey cursor;
+
+  /** Whether the base copy has read the table's last item. */
   private boolean copied;
+
   private long nextChunk;
+
+  /** The log time, in epoch microseconds, before which the pass has read every record. */
   private long latest;
+
   private boolean caughtUp;
 
   /** Whether the table is sealed, and the pass has read its last record. */
@@ -81,10 +91,13 @@ final class ArchivePass {
   ArchiverState run(String location, String server, int maxItems, Instant now) {
     Archive archive = previous.archive();
     List<Cycle> cycles = archive.retained(now);
-    Cycle current =
-        archive.newest().needsSuccessor(now)
-            ? archive.newest().successor(now)
-            : cycles.remove(cycles.size() - 1);
+    Cycle current = archive.newest();
+    if (current.needsSuccessor(now)) {
+      current = current.successor(now);
+    } else {
+      // It is added again below, with this pass's files.
+      cycles.remove(cycles.size() - 1);
+    }
     Instant ready = current.isCopying() ? withLog(log -> copy(log, maxItems)) : current.ready();
     caughtUp = withLog(this::readChanges);
     cycles.add(
@@ -93,7 +106,9 @@ final class ArchivePass {
             ready,
             current.base().append(store, archive.folder(), items),
             current.log().append(store, archive.folder(), changes)));
-    boolean isFinal = ended && !cycles.get(0).ready().isAfter(toMillis(latest));
+    // A final archive gets no more passes, so it must already be able to restore its latest time.
+    boolean hasUsableBase = !cycles.get(0).ready().isAfter(toMillis(latest));
+    boolean isFinal = ended && hasUsableBase;
     Archive next =
         new Archive(
             archive.id(),
@@ -103,7 +118,7 @@ final class ArchivePass {
             cycles,
             requireNonNull(archive.position()).withSequence(WriteTimes.of(toMillis(latest))),
             clockFaults(cycles.get(0)));
-    return new ArchiverState(next, location, server, ready.equals(Instant.MAX) ? cursor : null);
+    return new ArchiverState(next, location, server, next.newest().isCopying() ? cursor : null);
   }
 
   private ClockFaults clockFaults(Cycle oldest) {
@@ -150,7 +165,10 @@ final class ArchivePass {
         });
   }
 
-  /** Reads items and returns the cycle's {@link Cycle#ready} time. */
+  /**
+   * Reads items for the base copy. Returns the first time that the copy can serve, or {@link
+   * Instant#MAX} if another pass must continue it.
+   */
   private Instant copy(ChangeLog log, int maxItems) {
     Deadline until = Deadline.after(SLICE);
     while (!copied && items.size() < maxItems && hasRoom(items) && !until.hasPassed()) {
@@ -173,6 +191,8 @@ final class ArchivePass {
       }
       copied = !page.more();
     }
+    // The copy can serve only times after every write that it has seen. Once those writes are
+    // sequenced, none is later than the log's time.
     if (!copied || !logs.sequencer().catchUp(log, Deadline.after(SLICE))) {
       return Instant.MAX;
     }

@@ -50,10 +50,15 @@ final class Archiver implements TablePoller.Task {
   /** The ID of the archive of this archiver's last pass. */
   private @Nullable String continued;
 
+  /** Identifies the checkpoint that the last run read, and changes with every commit. */
   private @Nullable Expectation lastSeen;
-  private @Nullable Countdown takeover;
-  private final Throttle baseCopy;
 
+  /** Restarts whenever the checkpoint changes. */
+  private @Nullable Countdown takeover;
+
+  private final Throttle baseCopyRate;
+
+  /** What a run reads from the table's database before it decides what to do. */
   private record Observation(
       TableHandle copy, ArchiveCheckpoint checkpoint, LogHead head, @Nullable String timeline) {
     TableDefinition table() {
@@ -65,7 +70,7 @@ final class Archiver implements TablePoller.Task {
     this.context = context;
     this.table = table;
     progress = new BaseCopyProgress(context);
-    this.baseCopy = new Throttle(context.clock());
+    baseCopyRate = new Throttle(context.clock());
   }
 
   /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
@@ -102,29 +107,30 @@ final class Archiver implements TablePoller.Task {
     String location = context.stores().settings().store().text();
     BackupStore store = context.stores().store(location);
     context.ownerCheck().accept(store);
-    ArchiverState state =
-        seen.checkpoint().state().isEmpty()
-            ? null
-            : ArchiverState.decode(seen.checkpoint().state());
-    boolean resumable = state != null && canResume(state, seen, store, location);
-    if (state != null && isRunningElsewhere(state)) {
+    if (seen.checkpoint().state().isEmpty()) {
+      return start(seen, store, location);
+    }
+    ArchiverState state = ArchiverState.decode(seen.checkpoint().state());
+    // This comes first, so that the published manifest stays current while another server archives.
+    boolean resumable = canResume(state, seen, store, location);
+    if (isRunningElsewhere(state)) {
       progress.abandon();
       return INTERVAL;
     }
-    return state != null && resumable
+    return resumable
         ? advance(withPosition(state, seen, store), seen, store, location)
         : start(seen, store, location);
   }
 
   private boolean isRunningElsewhere(ArchiverState state) {
-
     return context.shared().getAsBoolean()
         && !state.server().equals(context.server())
         && !requireNonNull(takeover).hasPassed();
   }
 
   /**
-   * Returns whether the table's log continues the archive in the store.
+   * Returns whether the table's log continues the archive in the store. Also updates {@link
+   * #published}.
    *
    * @throws BackupException if the store lacks files; it may only be unmounted, so the log is kept
    *     for it
@@ -134,6 +140,7 @@ final class Archiver implements TablePoller.Task {
     Archive archive = state.archive();
     if (ChangeLogSettings.of(archive.table()).recoveryId()
         != ChangeLogSettings.of(seen.table()).recoveryId()) {
+      // Recovery was disabled and enabled again, so the log has a gap.
       return false;
     }
     Optional<Archive> stored = Archive.load(store, archive.folder());
@@ -145,6 +152,7 @@ final class Archiver implements TablePoller.Task {
                 + Archive.MANIFEST
                 + ". Bring the files back, or disable and enable point-in-time recovery.");
       }
+      // The operator has configured another store, or the archive has expired.
       return false;
     }
     published = stored.get();
@@ -158,11 +166,13 @@ final class Archiver implements TablePoller.Task {
   }
 
   /**
-   * Distinguishes a manifest that was not published from a store that has lost its newest files.
+   * Throws if the store lacks a file of the committed manifest. If it has them all, only the
+   * publication of that manifest was missed.
    */
   private void requireFiles(Archive archive, BackupStore store) {
     for (Cycle cycle : archive.cycles()) {
       if (!requireNonNull(published).cycles().contains(cycle)) {
+        // Listing a chain fails if one of its files is missing.
         cycle.base().files(store, archive.folder());
         cycle.log().files(store, archive.folder());
       }
@@ -170,13 +180,15 @@ final class Archiver implements TablePoller.Task {
   }
 
   /**
-   * Gives the archive the position that makes restores use it. Another history can have taken the
-   * lead only if this archiver's passes were interrupted, or the timeline has changed.
+   * Gives the archive the highest position among the table's backups and archives, so that restores
+   * use it. A rolled-back or copied database may have written a higher one, but only if this
+   * archiver's passes were interrupted or the timeline has changed.
    */
   private ArchiverState withPosition(ArchiverState state, Observation seen, BackupStore store) {
     Archive archive = state.archive();
     Position position = archive.position();
     if (position == null) {
+      // An earlier version of Stillpoint has written the archive.
       position = new Predecessors(store, table).next(context.deployment().get());
     } else if (!archive.id().equals(continued)
         || !state.server().equals(context.server())
@@ -195,6 +207,7 @@ final class Archiver implements TablePoller.Task {
     return Archive.start(seen.table(), context.clock().instant(), position);
   }
 
+  /** Publishes and commits a new, empty archive. Returns the pause before the next run. */
   private Duration start(Observation seen, BackupStore store, String location) {
     progress.abandon();
     SavedState.requireKeys(store);
@@ -215,17 +228,19 @@ final class Archiver implements TablePoller.Task {
     return Duration.ZERO;
   }
 
+  /** Runs, commits and publishes one pass. Returns the pause before the next run. */
   private Duration advance(
       ArchiverState state, Observation seen, BackupStore store, String location) {
     ArchiveCheckpoint checkpoint = seen.checkpoint();
     if (state.archive().isFinal()) {
+      // Nothing can be added, but the last pass may have failed to publish its manifest.
       state.archive().publish(store);
       return INTERVAL;
     }
     int rate = context.stores().settings().rate();
     // Each pass writes a file, so it copies a whole second's worth of items, or none.
     int itemsPerPass = rate == 0 ? Integer.MAX_VALUE : rate;
-    int maxItems = baseCopy.limitTo(rate).delay().isZero() ? itemsPerPass : 0;
+    int maxItems = baseCopyRate.limitTo(rate).delay().isZero() ? itemsPerPass : 0;
     ArchivePass pass = new ArchivePass(context.logs(), store, pages, state, checkpoint.nextChunk());
     ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
     if (!commit(checkpoint, pass.nextChunk(), next)) {
@@ -235,11 +250,11 @@ final class Archiver implements TablePoller.Task {
     progress.recordPass(seen.copy(), state, next, pass.copiedItems());
     next.archive().publish(store);
     published = next.archive();
-    baseCopy.spend(pass.copiedItems());
+    baseCopyRate.spend(pass.copiedItems());
     if (!pass.isCaughtUp()) {
       return Duration.ZERO;
     }
-    return state.archive().newest().isCopying() ? baseCopy.delay() : INTERVAL;
+    return state.archive().newest().isCopying() ? baseCopyRate.delay() : INTERVAL;
   }
 
   private boolean commit(ArchiveCheckpoint checkpoint, long nextChunk, ArchiverState state) {

@@ -80,20 +80,21 @@ abstract class FileItems implements ItemSource.Items {
       validate(item);
       return item;
     } catch (IOException | RuntimeException e) {
+      if (e instanceof BackupException known) {
+        throw known;
+      }
       // The CSV library wraps the failures of its input.
-      Throwable cause =
-          e instanceof BackupException || !(e.getCause() instanceof BackupException)
-              ? e
-              : e.getCause();
-      if (cause instanceof BackupException known) {
+      if (e.getCause() instanceof BackupException known) {
         throw known;
       }
       String problem =
           key + ", line " + (parser == null ? 1 : parser.line()) + ": " + abbreviate(describe(e));
-      if (!skips(record == null)) {
+      // If the parser has isolated a record, only that one is invalid, and the next can be read.
+      boolean restOfFile = record == null;
+      if (!skips(restOfFile)) {
         throw new BackupException(problem);
       }
-      abandoned = record == null;
+      abandoned = restOfFile;
       throw new InvalidInputException(
           problem + (abandoned ? "; the rest of the file was skipped" : ""));
     }

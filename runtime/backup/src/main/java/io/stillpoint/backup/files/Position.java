@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param lastSave the time in that deployment's saved state when the backup or archive began, or
  *     null if it had none. It only identifies that state, and is never compared for order
  * @param timeline the timeline of the table's instance, or null if it had none
- * @param era counts, for one table name, the times that the store got data which does not continue
- *     an earlier log. Unlike a timeline, it spans swaps, short rollbacks and namesakes
- * @param sequence orders one era. The data has the log's records before this log time, which never
- *     decreases, whatever the clocks do
+ * @param era orders the histories of one table name. A new archive, or a backup of a table without
+ *     one, gets a higher era than any that the store has under the name. Timelines cannot do this:
+ *     a swap or a recreated table may be on an unrelated one, and a short rollback starts none
+ * @param sequence orders the positions of one era. It is a time of the change log, which never
+ *     decreases, whatever the clocks do. The data has all records before that time
  */
 public record Position(
     String deployment,

@@ -19,7 +19,15 @@ final class ZstdFrameInputStream extends InputStream {
   private static final int SINGLE_SEGMENT_FLAG = 0x20;
   private static final int CHECKSUM_FLAG = 0x04;
   private static final int BLOCK_HEADER_BYTES = 3;
+
+  /** The type of a block that stores a single byte, which its size says how often to repeat. */
   private static final int RLE_BLOCK = 1;
+
+  /** The size of the field Dictionary_ID, by the two lowest bits of a frame's descriptor. */
+  private static final int[] DICTIONARY_ID_BYTES = {0, 1, 2, 4};
+
+  /** The size of the field Frame_Content_Size, by the two highest bits of the descriptor. */
+  private static final int[] CONTENT_SIZE_BYTES = {0, 2, 4, 8};
 
   private final PushbackInputStream in;
   private boolean inFrame;
@@ -57,6 +65,7 @@ final class ZstdFrameInputStream extends InputStream {
     return count;
   }
 
+  /** Consumes a skippable frame, or measures the header of a compressed one. */
   private void startFrame() throws IOException {
     ByteBuffer header = peek(Long.BYTES);
     int magic = header.getInt();
@@ -73,10 +82,12 @@ final class ZstdFrameInputStream extends InputStream {
       throw new IOException("the rest of the file is not valid Zstandard data");
     }
     int descriptor = Byte.toUnsignedInt(header.get());
-    int windowBytes = (descriptor & SINGLE_SEGMENT_FLAG) == 0 ? 1 : 0;
-    int dictionaryBytes = (1 << (descriptor & 3)) / 2;
+    boolean singleSegment = (descriptor & SINGLE_SEGMENT_FLAG) != 0;
+    int windowBytes = singleSegment ? 0 : 1;
+    int dictionaryBytes = DICTIONARY_ID_BYTES[descriptor & 0b11];
     int sizeFlag = descriptor >> 6;
-    int sizeBytes = sizeFlag == 0 ? 1 - windowBytes : 1 << sizeFlag;
+    // A single segment has no window size, so it always states the size of its content.
+    int sizeBytes = singleSegment && sizeFlag == 0 ? 1 : CONTENT_SIZE_BYTES[sizeFlag];
     remaining = header.position() + windowBytes + dictionaryBytes + sizeBytes;
     checksumBytes = (descriptor & CHECKSUM_FLAG) == 0 ? 0 : Integer.BYTES;
     inFrame = true;
@@ -84,6 +95,7 @@ final class ZstdFrameInputStream extends InputStream {
 
   private void startBlock() throws IOException {
     int header = peek(BLOCK_HEADER_BYTES).getInt();
+    // From the lowest bit: one marks the last block, two give the type, and the rest the size.
     boolean last = (header & 1) != 0;
     int type = (header >> 1) & 3;
     remaining =

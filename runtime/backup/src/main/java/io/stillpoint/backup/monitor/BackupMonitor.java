@@ -99,7 +99,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   public Result execute() {
     Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
     problems.add(service.stores().problem());
-    // The saver often fails for a cause that is listed already.
+    // The saver's message ends with its cause, which is often listed already. Show that only once.
     problems.removeIf(saver.problem()::endsWith);
     problems.add(saver.problem());
     try {
@@ -107,6 +107,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
+    // The stores and the saver report an empty string if they have no problem.
     problems.remove("");
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No failed backups")

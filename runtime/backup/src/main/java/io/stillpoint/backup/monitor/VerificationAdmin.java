@@ -127,8 +127,10 @@ public final class VerificationAdmin implements TableVerifier, MetricSource, Hea
           .filter(last -> last.unrepaired() > 0)
           .map(
               last ->
-                  "The %s verification of '%s' found mismatches: %d; see table:verifications."
-                      .formatted(last.scope().label(), last.table(), last.unrepaired()))
+                  ("The %s verification of '%s' in account %s found mismatches: %d; see"
+                          + " table:verifications.")
+                      .formatted(
+                          last.scope().label(), last.table(), last.account(), last.unrepaired()))
           .forEach(problems::add);
       problems.addAll(BackupMonitor.failures(service, host, Kind.VERIFY));
     } catch (AdminException | StorageException | ServiceException e) {

@@ -261,51 +261,62 @@ final class TransferOperations {
   }
 
   private Bytes describe(BackupJob job) {
-    boolean export = job.kind() == Kind.EXPORT;
-    boolean completed = job.status().state() == JobStatus.State.COMPLETED;
-    boolean failed = job.status().isFinished() && !completed;
-    boolean skipped = job.status().problem().code() == Problem.Code.INVALID_ITEMS;
-    long errors = job.status().checkpoint().errors();
-    JobStatus.Activity activity = job.status().activity();
-    JsonWriter out =
-        writeSummary(
-                new JsonWriter()
-                    .object()
-                    .name(export ? "ExportDescription" : "ImportTableDescription")
-                    .object(),
-                job)
-            .member("TableId", job.table().id().toString())
-            .member("ClientToken", job.get(Parameter.TOKEN));
-    if (failed) {
-      out.member(
-              "FailureCode",
-              export ? "ExportFailed" : skipped ? "ItemValidationError" : "ImportFailed")
-          .member("FailureMessage", job.status().problem().clientText());
-    }
-    if (export) {
-      out.member("S3Bucket", job.get(Parameter.BUCKET))
-          .member("S3Prefix", job.get(Parameter.PREFIX))
-          .member("ExportFormat", "DYNAMODB_JSON")
-          .time(
-              "ExportTime",
-              job.get(Parameter.TIME) == null
-                  ? activity.started()
-                  : Instant.parse(job.get(Parameter.TIME)));
-      if (completed) {
-        out.member("ExportManifest", job.folder() + AmazonManifests.SUMMARY)
-            .member("ItemCount", activity.items())
-            .member("BilledSizeBytes", activity.bytes());
-      }
+    JsonWriter out = new JsonWriter().object();
+    if (job.kind() == Kind.EXPORT) {
+      writeExport(out.name("ExportDescription").object(), job);
     } else {
-      out.members(
-              Map.of(
-                  "TableCreationParameters",
-                  TableSchema.withEncryption(tables.describe(job.table()))))
-          .member("ProcessedItemCount", activity.items() + errors)
-          .member("ProcessedSizeBytes", activity.bytes())
-          .member("ImportedItemCount", failed && !skipped ? 0 : activity.items())
-          .member("ErrorCount", errors);
+      writeImport(out.name("ImportTableDescription").object(), job);
     }
     return out.endObject().endObject().toBytes();
+  }
+
+  private static void writeExport(JsonWriter out, BackupJob job) {
+    JobStatus.Activity activity = job.status().activity();
+    String requestedTime = job.get(Parameter.TIME);
+    writeCommonMembers(out, job, "ExportFailed");
+    out.member("S3Bucket", job.get(Parameter.BUCKET))
+        .member("S3Prefix", job.get(Parameter.PREFIX))
+        .member("ExportFormat", "DYNAMODB_JSON")
+        .time(
+            "ExportTime",
+            requestedTime == null ? activity.started() : Instant.parse(requestedTime));
+    if (job.status().state() == JobStatus.State.COMPLETED) {
+      out.member("ExportManifest", job.folder() + AmazonManifests.SUMMARY)
+          .member("ItemCount", activity.items())
+          .member("BilledSizeBytes", activity.bytes());
+    }
+  }
+
+  private void writeImport(JsonWriter out, BackupJob job) {
+    JobStatus.Activity activity = job.status().activity();
+    long errors = job.status().checkpoint().errors();
+    // An import that skipped invalid items fails, but keeps its table. Other failures leave none.
+    boolean skippedItems = job.status().problem().code() == Problem.Code.INVALID_ITEMS;
+    boolean leftNoTable = hasFailed(job) && !skippedItems;
+    writeCommonMembers(out, job, skippedItems ? "ItemValidationError" : "ImportFailed");
+    out.members(
+            Map.of(
+                "TableCreationParameters",
+                TableSchema.withEncryption(tables.describe(job.table()))))
+        .member("ProcessedItemCount", activity.items() + errors)
+        .member("ProcessedSizeBytes", activity.bytes())
+        .member("ImportedItemCount", leftNoTable ? 0 : activity.items())
+        .member("ErrorCount", errors);
+  }
+
+  /** Writes what both descriptions begin with. The code appears only if the job has failed. */
+  private static void writeCommonMembers(JsonWriter out, BackupJob job, String failureCode) {
+    writeSummary(out, job)
+        .member("TableId", job.table().id().toString())
+        .member("ClientToken", job.get(Parameter.TOKEN));
+    if (hasFailed(job)) {
+      out.member("FailureCode", failureCode)
+          .member("FailureMessage", job.status().problem().clientText());
+    }
+  }
+
+  /** A canceled job counts as failed. */
+  private static boolean hasFailed(BackupJob job) {
+    return job.status().isFinished() && job.status().state() != JobStatus.State.COMPLETED;
   }
 }

@@ -18,7 +18,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link ChangeGuard} with the rules that admit an instance. */
+/**
+ * Checks, before a change of configuration or of a plugin, that each instance would still use the
+ * database that holds its tables. It applies the same rules as the engine does when it admits an
+ * instance, so a wrong change is refused while the old settings still serve.
+ *
+ * <p>{@link #refresh} and {@link #stamp} ignore failures: they only bring forward work that the
+ * engine repeats in the background.
+ */
 @Component
 public final class IdentityGuard implements ChangeGuard {
   private static final Logger LOG = LoggerFactory.getLogger(IdentityGuard.class);
@@ -45,6 +52,7 @@ public final class IdentityGuard implements ChangeGuard {
   @Override
   public void stamp(String instance) {
     try {
+      // A review compares the database with its registered history, and writes the next stamp.
       registry.timelines().review(instance, Deadline.after(TIMEOUT));
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot stamp the instance '{}': {}", instance, e.getMessage());
@@ -68,12 +76,12 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Override
   public Optional<String> rejection(String instance) {
-    return backends
-        .admission()
-        .rejection(instance)
-        .or(() -> backends.admission().refusal(instance));
+    Optional<String> wrongServices = backends.admission().rejection(instance);
+    Optional<String> wrongDatabase = backends.admission().refusal(instance);
+    return wrongServices.or(() -> wrongDatabase);
   }
 
+  /** Returns why these services' database is not the instance's, or empty if it is. */
   @Override
   public Optional<String> verify(
       String instance, String location, StorageEngine storage, @Nullable CoordinationStore store) {

@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells features what this server knows about timelines. Does not block. */
+/**
+ * Tells features what this server knows about timelines. A timeline is one unbroken history of a
+ * database; a rollback starts a new one that branches off its parent. Does not block.
+ */
 public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
   /** Returns the ID of an instance's current timeline, or null if it has none. */
   public @Nullable String current(String instance) {
@@ -32,7 +35,8 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
   /**
    * Returns the IDs of the timelines from which the current ones do not descend.
    *
-   * @param saved supplies them for the instances that this server has not verified
+   * @param saved the abandoned timelines according to the backup store. This server overrules them
+   *     for the instances that it has verified
    */
   public Set<String> abandoned(Set<String> saved) {
     Set<String> abandoned = new HashSet<>(saved);
@@ -55,7 +59,11 @@ public record KnownTimelines(BackendDirectory backends, NameRegistry registry) {
         .flatMap(instance -> registry.timelines().history(instance.name()).stream());
   }
 
-  /** A timeline that began on an empty database competes with none, so it abandons none. */
+  /**
+   * Follows the parents from the current timeline, and marks the timelines that this skips as
+   * abandoned. One without a parent began on an empty database and competes with none, so the walk
+   * starts again at the timeline before it.
+   */
   private static void update(Set<String> abandoned, History history) {
     List<Timeline> newestFirst = new ArrayList<>(history.timelines());
     Collections.reverse(newestFirst);

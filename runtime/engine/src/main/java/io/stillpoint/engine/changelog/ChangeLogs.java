@@ -176,6 +176,12 @@ public final class ChangeLogs implements AutoCloseable {
     poller.close();
   }
 
+  /**
+   * The background work on one log. It sequences: it moves the records that writers have committed
+   * from the outbox to the log. As upkeep, it trims expired chunks and fences the writers. A fence
+   * raises their earliest allowed timestamp, the floor, so that reads of the outbox can start there
+   * instead of stepping over deleted entries.
+   */
   private final class Maintenance implements TablePoller.Task {
     private final TableDefinition table;
     private volatile Instant sequencedUntil = sequencer.clock().instant();
@@ -188,7 +194,10 @@ public final class ChangeLogs implements AutoCloseable {
     /** Why the last fence or trim failed, or empty. */
     private volatile String upkeepProblem = "";
 
-    private long lastChunk;
+    /** The end of the log, as a chunk number, when the last run began. */
+    private long lastEnd;
+
+    /** The number of consecutive runs that found no new record. */
     private int idlePasses;
 
     Maintenance(TableDefinition table) {
@@ -204,34 +213,50 @@ public final class ChangeLogs implements AutoCloseable {
       return withLog(table, this::maintain);
     }
 
+    /** Returns the pause before the next run. */
     private Duration maintain(ChangeLog log) {
       Instant start = sequencer.clock().instant();
       LogHead head = log.head();
-      boolean empty = log.isAtFloor(head) && sequencer.oldestPending(log, head).isEmpty();
-      // Stream readers and other servers also empty the outbox.
-      idlePasses = empty && head.next() == lastChunk ? idlePasses + 1 : 0;
-      boolean busy = !empty && head.next() - lastChunk >= BUSY_CHUNKS;
-      lastChunk = head.next();
-      boolean caughtUp = empty || sequencer.catchUp(log, Deadline.after(INTERVAL));
+      // After a fence, even an empty outbox needs a pass, which moves its start up to the floor.
+      boolean nothingToSequence =
+          log.isAtFloor(head) && sequencer.oldestPending(log, head).isEmpty();
+      // Stream readers and other servers also empty the outbox, so an idle log must not have grown.
+      long newChunks = head.next() - lastEnd;
+      lastEnd = head.next();
+      idlePasses = nothingToSequence && newChunks == 0 ? idlePasses + 1 : 0;
+
+      boolean caughtUp = nothingToSequence || sequencer.catchUp(log, Deadline.after(INTERVAL));
       sequencedUntil = caughtUp ? start : sequencer.oldestPending(log, head).orElse(start);
+
       // A sealed log must not change while it is copied.
       boolean sealed = log.table().definition().status() == TableStatus.DELETING;
-      boolean more = !sealed && nextUpkeep.hasPassed() && fenceOrTrim(log, head);
-      Duration pause = busy ? BUSY_PAUSE : PAUSE.delay(idlePasses);
-      return caughtUp && !more ? pause : Duration.ZERO;
+      boolean moreUpkeep = false;
+      if (!sealed && nextUpkeep.hasPassed()) {
+        moreUpkeep = fenceOrTrim(log, head);
+      }
+      if (!caughtUp || moreUpkeep) {
+        return Duration.ZERO;
+      }
+      boolean busy = !nothingToSequence && newChunks >= BUSY_CHUNKS;
+      return busy ? BUSY_PAUSE : PAUSE.delay(idlePasses);
     }
 
     /** Returns whether the next run should follow at once. */
     private boolean fenceOrTrim(ChangeLog log, LogHead head) {
       upkeepProblem = "";
       try {
-        if (!backends.purgesDeletedEntries(log.table().instance())
-            && fences.isDue(head, idlePasses, log.table().definition().swap() != null)
-            && log.fence(head)) {
+        boolean deletedEntriesSlowReads = !backends.purgesDeletedEntries(log.table().instance());
+        boolean swapping = log.table().definition().swap() != null;
+        boolean fenceDue = deletedEntriesSlowReads && fences.isDue(head, idlePasses, swapping);
+        if (fenceDue && log.fence(head)) {
+          // The fence has changed the table's revision, so this view of the log is stale.
           return true;
         }
-        if (nextTrim.hasPassed() && !sequencer.trim(log)) {
-          nextTrim = backends.clock().after(TRIM_INTERVAL);
+        if (nextTrim.hasPassed()) {
+          boolean moreToTrim = sequencer.trim(log);
+          if (!moreToTrim) {
+            nextTrim = backends.clock().after(TRIM_INTERVAL);
+          }
         }
         return nextTrim.hasPassed();
       } catch (TransientException | OutcomeUnknownException e) {

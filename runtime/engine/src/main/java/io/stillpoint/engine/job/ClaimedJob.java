@@ -32,9 +32,17 @@ final class ClaimedJob implements Runnable {
   private final Claim claim;
   private final JobHandler handler;
   private JobProgress progress;
+
+  /** False if the next run must save, to store new progress or to renew the lease. */
   private boolean saved = true;
+
+  /** Passes when a third of the lease has elapsed since the claim or the last save. */
   private Countdown renewal;
+
+  /** How long the job yields to requests after the next save. */
   private Duration rest = Duration.ZERO;
+
+  /** The result to complete the job with; null until it is done or canceled. */
   private @Nullable Bytes result;
 
   /** Whether a step has failed. The handler may then be inconsistent, so it runs no more steps. */
@@ -78,8 +86,12 @@ final class ClaimedJob implements Runnable {
     try {
       if (failed) {
         next = releaseForRetry();
+      } else if (result != null) {
+        next = complete();
+      } else if (saved) {
+        next = step();
       } else {
-        next = stepping ? step() : result == null ? save() : complete();
+        next = save();
       }
     } catch (StorageException | ServiceException e) {
       LOG.info("Job {} will be retried: {}", id(), e.getMessage());
@@ -109,6 +121,7 @@ final class ClaimedJob implements Runnable {
     if (step instanceof JobHandler.Step.Throttled throttled) {
       delay = renewLeaseIfDue(throttled.delay());
     } else if (step instanceof JobHandler.Step.Queued queued) {
+      // Waiting for a turn counts as an advance, so that the job is not reported as stalled.
       advanceTo(progress.checkpoint());
       progress = progress.withProblem(handler.problem());
       // Time in a queue would distort the rate.
@@ -125,6 +138,7 @@ final class ClaimedJob implements Runnable {
       saved = false;
     }
     if (blocked && !wasBlocked) {
+      // The job no longer counts toward the limit, so the runner can claim another.
       runner.wake();
     }
     // Save a changed problem at once, so that every server reports it.
@@ -246,10 +260,12 @@ final class ClaimedJob implements Runnable {
 
   /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */
   private @Nullable Duration releaseForRetry() {
-    if (save() != null) {
+    boolean stillOwned = save() != null;
+    if (stillOwned) {
       Duration delay = declined ? JobRunner.POLL_INTERVAL : runner.retryDelay(id());
       if (release(delay)) {
-        // Every other server polls once between the two times of a declined job.
+        // A declined job becomes claimable after one poll interval, and this server wakes after
+        // two. Every other server polls in between.
         runner.onReleased(this, declined ? delay.multipliedBy(2) : delay);
       } else {
         runner.onFinished(this);

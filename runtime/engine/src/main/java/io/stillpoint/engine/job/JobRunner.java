@@ -127,22 +127,24 @@ public final class JobRunner implements AutoCloseable {
     }
   }
 
+  /** Adds a job under the first unused ID of its name, unless the name has an unfinished job. */
   private void add(String name, Bytes payload) {
     for (int attempt = 1; ; attempt++) {
       String id = name + "/" + attempt;
       try (Lease<CoordinationStore> store = registry.lease()) {
         JobQueue jobs = store.service().jobs();
         Optional<Job> existing = jobs.find(id, defaultDeadline());
-        // An unused ID may belong to a purged job whose successor is still running.
-        boolean unfinished =
-            existing.isPresent()
-                ? existing.get().state() != Job.State.DONE
-                : !unfinished(jobs, name).isEmpty();
-        if (unfinished
-            || (existing.isEmpty()
-                && jobs.add(id, kind.queue(), payload, Duration.ZERO, defaultDeadline()))) {
+        if (existing.isPresent()) {
+          if (existing.get().state() != Job.State.DONE) {
+            return;
+          }
+        } else if (!unfinished(jobs, name).isEmpty()) {
+          // An unused ID may belong to a purged job whose successor is still running.
+          return;
+        } else if (jobs.add(id, kind.queue(), payload, Duration.ZERO, defaultDeadline())) {
           return;
         }
+        // The job with this ID is done, or someone else has just added it. Try the next ID.
       }
     }
   }

@@ -18,13 +18,13 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.ServiceException;
 
 /**
  * Detects a snapshot that ends early without an error (RT-6). Some items, including the last in
@@ -33,7 +33,12 @@ import org.osgi.framework.ServiceException;
  */
 final class SampledItems {
   private static final int PAGE_ENTRIES = 16;
+  private static final long PAGE_BYTES = 1 << 20;
   private static final int MAX_PROBES = 200;
+  private static final int MAX_BYTE = 0xFF;
+
+  /** Stands for the byte after the end of a key, which sorts before every real byte. */
+  private static final int NO_BYTE = -1;
 
   private final BackendDirectory backends;
   private final String instance;
@@ -50,6 +55,7 @@ final class SampledItems {
     this.instance = instance;
     this.table = table;
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      // An instance without permits opens no snapshot that could be checked.
       if (lease.service().limits().permits() > 0) {
         sampleUpToLastPartition(lease.service(), Deadline.after(Duration.ofSeconds(2)));
       }
@@ -61,34 +67,51 @@ final class SampledItems {
   /** Scans cannot run backward, so this searches for the greatest partition key byte by byte. */
   private void sampleUpToLastPartition(StorageEngine storage, Deadline deadline) {
     Bytes greatest = probe(storage, new KeyRange.OfSpace(null, null), deadline);
-    for (int at = 0; greatest != null && at <= greatest.length(); at++) {
-      int low = at < greatest.length() ? greatest.at(at) & 0xFF : -1;
-      int high = 255;
-      // Most positions have nothing greater, so the first probe tries the next value.
-      for (int next = low + 1; low < high && probes < MAX_PROBES; next = (low + high + 1) / 2) {
-        Bytes from = greatest.slice(0, at).concat(Bytes.wrap(new byte[] {(byte) next}));
-        Bytes found =
-            probe(storage, new KeyRange.OfSpace(new EntryKey(from, Bytes.EMPTY), null), deadline);
-        // In token order, the result is unrelated to the start, and the search ends as a random
-        // sample.
-        if (found == null || found.compareTo(from) < 0 || !found.startsWith(from.slice(0, at))) {
-          high = next - 1;
-        } else {
-          greatest = found;
-          low = found.at(at) & 0xFF;
-        }
+    if (greatest == null) {
+      return;
+    }
+    // Includes the position after the last byte, because a longer key may follow.
+    for (int at = 0; at <= greatest.length(); at++) {
+      greatest = maximizeByte(storage, greatest, at, deadline);
+    }
+    // A single partition can be read backward, which yields the last item.
+    probe(storage, new KeyRange.OfPartition(greatest, SortRange.ALL, true), deadline);
+  }
+
+  /**
+   * Finds, by binary search, a partition key with the greatest byte at one position, among those
+   * that agree with {@code known} before it. If the backend scans in token order, a probe's result
+   * is unrelated to its start, and the search only yields a random sample.
+   */
+  private Bytes maximizeByte(StorageEngine storage, Bytes known, int at, Deadline deadline) {
+    Bytes prefix = known.slice(0, at);
+    Bytes greatest = known;
+    // Some key has the byte low, and none has a byte above high.
+    int low = at < known.length() ? known.at(at) & 0xFF : NO_BYTE;
+    int high = MAX_BYTE;
+    // Most positions have nothing greater, so the first probe tries the next value.
+    int guess = low + 1;
+    while (low < high && probes < MAX_PROBES) {
+      Bytes from = prefix.concat(Bytes.wrap(new byte[] {(byte) guess}));
+      Bytes found =
+          probe(storage, new KeyRange.OfSpace(new EntryKey(from, Bytes.EMPTY), null), deadline);
+      if (found != null && found.compareTo(from) >= 0 && found.startsWith(prefix)) {
+        greatest = found;
+        low = found.at(at) & 0xFF;
+      } else {
+        high = guess - 1;
       }
+      guess = (low + high + 1) / 2;
     }
-    if (greatest != null) {
-      probe(storage, new KeyRange.OfPartition(greatest, SortRange.ALL, true), deadline);
-    }
+    return greatest;
   }
 
   /** Samples one page. Returns the partition key of its last item, or null if it is empty. */
   private @Nullable Bytes probe(StorageEngine storage, KeyRange range, Deadline deadline) {
     probes++;
     RangeRequest request =
-        new RangeRequest(table.at(), Spaces.ITEMS, range, PAGE_ENTRIES, 1 << 20, Fetch.KEYS, true);
+        new RangeRequest(
+            table.at(), Spaces.ITEMS, range, PAGE_ENTRIES, PAGE_BYTES, Fetch.KEYS, true);
     List<Entry> page = Stages.await(storage.range(request, deadline)).entries();
     page.forEach(item -> awaited.put(item.key(), item.writeId()));
     return page.isEmpty() ? null : page.get(page.size() - 1).key().partition();

@@ -151,7 +151,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         progress.finish();
         return endpoint.text();
       }
-      State missing = storage.ready() ? (engine.ready() ? endpoint : engine) : storage;
+      // Report the first that is missing, because the later ones may only be waiting for it.
+      State missing =
+          Stream.of(storage, engine, endpoint)
+              .filter(state -> !state.ready())
+              .findFirst()
+              .orElseThrow();
       progress.waitingFor(missing.text(), missing.status());
       awaitChange(seen, StartupProgress.POLL_INTERVAL.toNanos());
     }

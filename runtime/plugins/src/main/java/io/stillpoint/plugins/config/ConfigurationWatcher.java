@@ -166,26 +166,14 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private Map<String, String> reconcile(List<Reading> files)
       throws IOException, InterruptedException {
     Map<String, String> problems = new HashMap<>();
-    List<Running> deleted = configurations.running();
-    Map<Reading, Running> pairs = pair(files, deleted);
-    for (Running running : deleted) {
-      Optional<String> problem = removalProblem(running.file());
-      if (problem.isPresent()) {
-        problems.put(
-            running.file().toString(),
-            "The file was deleted or renamed, but "
-                + problem.get()
-                + " It keeps running. Restore the file before the next start.");
-      } else {
-        running.configuration().delete();
-        LOG.info("Applied the deletion of {}", running.file());
-        ConfigurationAudit.record(running.file().toString(), Result.DONE, "Deleted");
-      }
+    Pairing pairing = pair(files, configurations.running());
+    for (Running running : pairing.withoutFile()) {
+      applyDeletion(running).ifPresent(problem -> problems.put(running.file().toString(), problem));
     }
     Set<Reading> pending = new HashSet<>();
     for (Reading reading : files) {
       ConfigurationFile file = reading.file();
-      Running running = pairs.get(reading);
+      Running running = pairing.byFile().get(reading);
       Optional<String> refusal;
       if (!reading.error().isEmpty()) {
         refusal = Optional.of(reading.error());
@@ -207,6 +195,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
           .or(() -> undefinedInstance(file, Map.of()))
           .ifPresent(problem -> problems.put(file.toString(), problem));
     }
+    // The other updates have taken effect, or their files have changed again or are gone.
     for (Reading reading : List.copyOf(updates.keySet())) {
       if (!pending.contains(reading)) {
         Lookups.require(updates, reading).close();
@@ -216,26 +205,50 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     return problems;
   }
 
-  /**
-   * Finds each file's configuration, even if the file was renamed, and removes it from the list.
-   */
-  private static Map<Reading, Running> pair(List<Reading> files, List<Running> unpaired) {
-    BiPredicate<Reading, ConfigurationFile> sameFile =
+  /** Deletes a configuration whose file is gone, or returns why it must stay. */
+  private Optional<String> applyDeletion(Running running) throws IOException {
+    Optional<String> problem = removalProblem(running.file());
+    if (problem.isPresent()) {
+      return Optional.of(
+          "The file was deleted or renamed, but "
+              + problem.get()
+              + " It keeps running. Restore the file before the next start.");
+    }
+    running.configuration().delete();
+    LOG.info("Applied the deletion of {}", running.file());
+    ConfigurationAudit.record(running.file().toString(), Result.DONE, "Deleted");
+    return Optional.empty();
+  }
+
+  /** The running configurations, by the file that each belongs to. A new file has none. */
+  private record Pairing(Map<Reading, Running> byFile, List<Running> withoutFile) {}
+
+  /** Finds each file's configuration, even if the file was renamed. */
+  private static Pairing pair(List<Reading> files, List<Running> all) {
+    BiPredicate<Reading, ConfigurationFile> sameFileName =
         (reading, old) -> reading.file().name().equals(old.name());
-    BiPredicate<Reading, ConfigurationFile> sameName =
+    BiPredicate<Reading, ConfigurationFile> sameInstanceName =
         (reading, old) ->
             !old.instance().isEmpty() && reading.file().instance().equals(old.instance());
+    // All files try one rule before any tries the next, so that a weaker match cannot take a
+    // configuration away from a better one.
+    List<BiPredicate<Reading, ConfigurationFile>> bestRuleFirst =
+        List.of(sameFileName.and(sameInstanceName), sameFileName, sameInstanceName);
+    List<Running> unpaired = new ArrayList<>(all);
     Map<Reading, Running> pairs = new HashMap<>();
-    for (var matches : List.of(sameFile.and(sameName), sameFile, sameName)) {
+    for (var rule : bestRuleFirst) {
       for (Reading reading : files) {
-        unpaired.stream()
-            .filter(running -> !pairs.containsKey(reading) && matches.test(reading, running.file()))
-            .findFirst()
-            .ifPresent(running -> pairs.put(reading, running));
-        unpaired.remove(pairs.get(reading));
+        if (!pairs.containsKey(reading)) {
+          Optional<Running> match =
+              unpaired.stream().filter(running -> rule.test(reading, running.file())).findFirst();
+          if (match.isPresent()) {
+            pairs.put(reading, match.get());
+            unpaired.remove(match.get());
+          }
+        }
       }
     }
-    return pairs;
+    return new Pairing(pairs, unpaired);
   }
 
   private static boolean isSameInstance(ConfigurationFile old, ConfigurationFile file) {
@@ -258,6 +271,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     } else if (old != null && !old.instance().equals(file.instance())) {
       problem = removalProblem(old).map(why -> "The key instance has changed, but " + why);
     } else if (old != null && guard.holdsData(old.instance())) {
+      // The instance name is the same, and so the PID differs, or this would be an InstanceUpdate.
       problem =
           removalProblem(old)
               .map(why -> "The file's name selects another backend than " + old + ", but " + why);
@@ -286,6 +300,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private Optional<String> removalProblem(ConfigurationFile file) {
     String instance = file.instance();
     if (file.pid().equals(ServerKeys.PID)) {
+      // Without the file, the default instance would become the home instance.
       return guard
           .homeProblem(ServerKeys.HOME.defaultValue())
           .map(why -> "it names the home instance.");
@@ -338,14 +353,17 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
             .map(entry -> entry + ": no file in etc/ defines this instance.");
   }
 
+  /** Reports a file that seems to be meant for the server, but that no component reads. */
   private static Optional<String> misnamed(ConfigurationFile file) {
-    return !file.name().matches("(io\\.)?stillpoint.*")
-            || file.values().containsKey("instance")
-            || (!file.hasLabel() && SINGLE_PIDS.contains(file.pid()))
-        ? Optional.empty()
-        : Optional.of(
-            "The file has no effect. Add instance=NAME, or name it after one of "
-                + String.join(", ", SINGLE_PIDS)
-                + ".");
+    boolean meantForServer = file.name().matches("(io\\.)?stillpoint.*");
+    boolean definesInstance = file.values().containsKey("instance");
+    boolean configuresComponent = !file.hasLabel() && SINGLE_PIDS.contains(file.pid());
+    if (!meantForServer || definesInstance || configuresComponent) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "The file has no effect. Add instance=NAME, or name it after one of "
+            + String.join(", ", SINGLE_PIDS)
+            + ".");
   }
 }

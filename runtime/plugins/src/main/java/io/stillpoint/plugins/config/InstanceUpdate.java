@@ -109,10 +109,12 @@ final class InstanceUpdate implements AutoCloseable {
         serving
             && durable
             && declares(current, BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING);
+    // A trial is a second configuration of the same factory PID, which takes a file with a label.
+    boolean fromFactory =
+        file.hasLabel() && running.pid().equals(text(current, Constants.SERVICE_PID));
     // A backend that declares a location also supports trials that only validate.
-    if (file.hasLabel()
-        && running.pid().equals(text(current, Constants.SERVICE_PID))
-        && (connects || current.getProperty(IdentityFile.LOCATION) != null)) {
+    boolean canValidate = current.getProperty(IdentityFile.LOCATION) != null;
+    if (fromFactory && (connects || canValidate)) {
       if (trial == null || trialConnects != connects) {
         close();
         trial = configurations.startTrial(file, !connects);
@@ -152,7 +154,7 @@ final class InstanceUpdate implements AutoCloseable {
     if (storage != null && !trialConnects) {
       return new TrialResult.Passed();
     }
-    if (storage == null || !text(storage, BackendProperties.STATUS).matches("SERVING|")) {
+    if (storage == null || !reportsServing(storage)) {
       String reason = storage == null ? "" : text(storage, BackendProperties.STATUS_REASON);
       if (!reason.isEmpty()) {
         return new TrialResult.Blocked(reason);
@@ -255,6 +257,13 @@ final class InstanceUpdate implements AutoCloseable {
     return text(service, property).equals(constant.name());
   }
 
+  /** Returns what the backend itself says. An instance that declares no status is serving. */
+  private static boolean reportsServing(ServiceReference<?> service) {
+    return text(service, BackendProperties.STATUS).isEmpty()
+        || declares(service, BackendProperties.STATUS, InstanceStatus.SERVING);
+  }
+
+  /** Returns whether the engine, and not only the backend, counts the instance as serving. */
   private boolean isServing(ServiceReference<StorageEngine> service) {
     return engine.instances((Long) service.getProperty(Constants.SERVICE_BUNDLEID)).stream()
         .anyMatch(instance -> instance.name().equals(name) && instance.isServing());

@@ -33,11 +33,21 @@ public final class StrictGzipInputStream extends GZIPInputStream {
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = super.read(buffer, offset, length);
-    if (count < 0
-        && (input.read() >= 0 || input.count != bufferEnd - inf.getRemaining() + TRAILER_BYTES)) {
+    if (count < 0 && hasBytesAfterLastMember()) {
       throw new ZipException("the rest of the file is not valid gzip data");
     }
     return count;
+  }
+
+  /**
+   * Returns whether the file goes on after the last member that was inflated. The JDK may have
+   * consumed those bytes in search of another header, so finding no unread byte proves nothing.
+   */
+  private boolean hasBytesAfterLastMember() throws IOException {
+    boolean hasUnreadByte = input.read() >= 0;
+    // The inflater has stopped where the member's compressed data ends and its trailer begins.
+    long memberEnd = bufferEnd - inf.getRemaining() + TRAILER_BYTES;
+    return hasUnreadByte || input.count != memberEnd;
   }
 
   private static final class CountingInput extends FilterInputStream {

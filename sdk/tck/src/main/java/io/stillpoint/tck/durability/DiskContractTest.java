@@ -27,13 +27,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("DDB-12")
 @Tag(Contracts.FULL)
 public abstract class DiskContractTest extends ContractTest {
+  /** The key of the fact that says that the table {@link Script#DOOMED} exists. */
+  private static final String DOOMED_EXISTS = "Doomed record";
+
   Disk disk;
 
   /**
-   * An image, and the states that a backend may recover from it.
+   * A copy of the database's folder as a crash would leave it, and what a backend may recover from
+   * it. A state is a map of {@link Facts}, with one fact for each table and entry.
    *
    * @param id the ID of the assertion
-   * @param scope the prefix of the {@link Facts} to compare
+   * @param image the name under which the {@link Disk} has saved the copy
+   * @param scope the prefix of the keys of the facts to compare; empty for all
+   * @param allowed one state, or those before and after the call that the crash interrupted
    */
   record Crash(
       String id, String rule, String image, String scope, List<Map<String, String>> allowed)
@@ -88,13 +94,16 @@ public abstract class DiskContractTest extends ContractTest {
   private void recover(Crash crash) {
     try (BackendUnderTest.Instance recovered = backendUnderTest().open()) {
       Map<String, String> facts = Script.observe(recovered);
-      if (crash.scope().isEmpty()
-          && !facts.containsKey("Doomed record")
-          && crash.allowed().get(0).containsKey("Doomed record")) {
-        // Entries that have outlived their table show when its ID is used again.
+      boolean recoveredDeletion =
+          crash.scope().isEmpty()
+              && crash.allowed().get(0).containsKey(DOOMED_EXISTS)
+              && !facts.containsKey(DOOMED_EXISTS);
+      if (recoveredDeletion) {
+        // The deletion of the table must have taken its entries too. Any that have outlived it
+        // show only when its ID is used again. The new table itself is no part of the comparison.
         new Model(recovered::storage).create(Script.DOOMED, "Doomed", 1000);
         facts = Script.observe(recovered);
-        facts.remove("Doomed record");
+        facts.remove(DOOMED_EXISTS);
       }
       Map<String, String> actual = facts;
       actual.keySet().removeIf(key -> !key.startsWith(crash.scope()));

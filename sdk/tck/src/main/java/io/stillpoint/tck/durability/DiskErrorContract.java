@@ -33,6 +33,7 @@ import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import java.io.IOException;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,8 +52,49 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class DiskErrorContract extends DiskContractTest {
   private static final int ENTRIES = 4000;
 
-  /** Separates a cursor's name from the number of entries that it returns before the disk fails. */
-  private static final String AFTER = " after entry ";
+  /** A way to read the table while the disk fails. It is sent to the child process. */
+  private sealed interface Read extends Serializable {
+    /** Returns its name in reports. */
+    String label();
+  }
+
+  /** A read during all of which the disk fails. */
+  private enum Call implements Read {
+    READ("read"),
+    READ_EACH("readEach"),
+    COMMIT("commit"),
+    CATALOG("catalog"),
+    SCAN("scan"),
+    RESUMED_SCAN("resumed scan"),
+    INDEX_SCAN("index scan"),
+    QUERY("query"),
+    BACKWARD_QUERY("backward query"),
+    OPEN_SNAPSHOT("openTableSnapshot");
+
+    private final String label;
+
+    Call(String label) {
+      this.label = label;
+    }
+
+    @Override
+    public String label() {
+      return label;
+    }
+  }
+
+  /**
+   * A read of a snapshot's cursor.
+   *
+   * @param method the method of {@link TableSnapshot} that opens the cursor
+   * @param failAfter the number of entries that it returns before the disk fails
+   */
+  private record CursorRead(String method, int failAfter) implements Read {
+    @Override
+    public String label() {
+      return method + " after entry " + failAfter;
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"WRITE", "SYNC"})
@@ -68,6 +110,11 @@ public abstract class DiskErrorContract extends DiskContractTest {
         disk.hasFailed(), "a failed " + fault + ", because the database made no such call");
   }
 
+  /**
+   * Makes a call while the disk fails. If it succeeds, it must survive a power loss. If it reports
+   * a transient error, it must have left nothing. Any other error promises nothing to check. Each
+   * call has a table of its own name, and only that table's facts are compared.
+   */
   private static List<Crash> failWrite(
       BackendUnderTest.Instance child, Disk disk, Disk.Fault fault, String call) {
     Model model = new Model(child::storage);
@@ -123,24 +170,14 @@ public abstract class DiskErrorContract extends DiskContractTest {
   @Tag("CONF-6")
   void neverTakesFailedReadForAbsence() throws IOException {
     StoredTable table = fill();
-    List<String> reads =
-        new ArrayList<>(
-            List.of(
-                "read",
-                "readEach",
-                "commit",
-                "catalog",
-                "scan",
-                "resumed scan",
-                "index scan",
-                "query",
-                "backward query"));
+    List<Read> reads = new ArrayList<>(List.of(Call.values()));
     if (backendUnderTest().snapshotBehavior().supported()) {
-      reads.add("openTableSnapshot");
       for (String cursor : List.of("items", "itemsInAnyOrder", "entries")) {
         IntStream.of(0, 1, ENTRIES / 2, ENTRIES - 150)
-            .forEach(count -> reads.add(cursor + AFTER + count));
+            .forEach(count -> reads.add(new CursorRead(cursor, count)));
       }
+    } else {
+      reads.remove(Call.OPEN_SNAPSHOT);
     }
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     Disk simulated = disk;
@@ -176,25 +213,24 @@ public abstract class DiskErrorContract extends DiskContractTest {
 
   /** Returns the reads that met no error. Each starts on a new instance, with empty caches. */
   private static List<String> failReads(
-      BackendUnderTest.Opener opener, Disk disk, String name, List<String> reads)
-      throws IOException {
+      BackendUnderTest.Opener opener, Disk disk, String name, List<Read> reads) throws IOException {
     TableRevision table;
     try (BackendUnderTest.Instance first = opener.open()) {
       table = first.storage().tables(Model.deadline()).get(0).at();
     }
     List<String> unobserved = new ArrayList<>();
-    for (String read : reads) {
+    for (Read read : reads) {
       BackendUnderTest.Instance child = opener.open();
       try {
         requireEqual(
             "RT-6/error-as-absence",
-            read + " fails or finds every entry when a disk read fails",
+            read.label() + " fails or finds every entry when a disk read fails",
             0,
             missed(child, disk, table, name, read));
       } catch (TableNotFoundException | StaleRevisionException e) {
         throw violation(
             "RT-6/error-as-absence",
-            read + " does not report a disk error as a missing table",
+            read.label() + " does not report a disk error as a missing table",
             e,
             e);
       } catch (StorageException e) {
@@ -202,7 +238,7 @@ public abstract class DiskErrorContract extends DiskContractTest {
       }
       close(child, disk);
       if (!disk.hasFailed()) {
-        unobserved.add(read);
+        unobserved.add(read.label());
       }
     }
     return unobserved;
@@ -210,93 +246,89 @@ public abstract class DiskErrorContract extends DiskContractTest {
 
   /** Reads while the disk fails, and returns how many entries or tables were missed. */
   private static int missed(
-      BackendUnderTest.Instance child, Disk disk, TableRevision table, String name, String read) {
+      BackendUnderTest.Instance child, Disk disk, TableRevision table, String name, Read read) {
     StorageEngine storage = child.storage();
+    if (read != Call.CATALOG && read != Call.OPEN_SNAPSHOT) {
+      // Caches the table's record and the first entry, so that the error strikes further on.
+      ReadKey first = new ReadKey(table.table(), Spaces.ITEMS, key("p", "0"));
+      Stages.await(storage.read(List.of(table), List.of(first), true, Model.deadline()));
+    }
+    if (read instanceof CursorRead cursorRead) {
+      return missedByCursor(openSnapshot(child, name), disk, cursorRead);
+    }
     ReadKey middle = new ReadKey(table.table(), Spaces.ITEMS, key("p", "2500"));
-    if (!List.of("catalog", "openTableSnapshot").contains(read)) {
-      // Caches the record and the first entry, so that the error strikes further on.
-      Stages.await(
-          storage.read(
-              List.of(table),
-              List.of(new ReadKey(table.table(), Spaces.ITEMS, key("p", "0"))),
-              true,
-              Model.deadline()));
-    }
-    if (read.contains(AFTER)) {
-      return missedBySnapshot(
-          ContractAssertions.present(child.snapshots(), "a snapshot engine")
-              .openTableSnapshot(ACCOUNT, name, Model.deadline()),
-          disk,
-          read);
-    }
     disk.fail(Disk.Fault.READ);
-    return switch (read) {
-      case "read" ->
+    return switch ((Call) read) {
+      case READ ->
           Collections.frequency(
               Stages.await(storage.read(List.of(table), List.of(middle), true, Model.deadline())),
               null);
-      case "readEach" ->
+      case READ_EACH ->
           Collections.frequency(
               Stages.await(
                   storage.readEach(List.of(table), List.of(middle), true, Model.deadline())),
               null);
-      case "openTableSnapshot" ->
-          missedBySnapshot(
-              ContractAssertions.present(child.snapshots(), "a snapshot engine")
-                  .openTableSnapshot(ACCOUNT, name, Model.deadline()),
-              disk,
-              "items" + AFTER + 0);
-      case "commit" -> {
-        Change insert =
-            Change.put(table.table(), Spaces.ITEMS, middle.key(), Expectation.absent(), text("x"));
-        CommitOutcome outcome =
-            Commits.commit(
-                storage,
-                new Batch(WriteId.fresh(), List.of(table), List.of(insert)),
-                Model.deadline());
-        yield outcome instanceof CommitOutcome.Applied || outcome instanceof CommitOutcome.Stale
-            ? 1
-            : 0;
-      }
-      case "catalog" ->
+      case OPEN_SNAPSHOT ->
+          missedByCursor(openSnapshot(child, name), disk, new CursorRead("items", 0));
+      case COMMIT -> missedByInsert(storage, table, middle);
+      case CATALOG ->
           storage.tables(Model.deadline()).isEmpty()
                   || storage.describe(table.table(), Model.deadline()).isEmpty()
               ? 1
               : 0;
-      case "scan" -> ENTRIES - Facts.scan(storage, table, Spaces.ITEMS).size();
-      case "index scan" -> ENTRIES - Facts.scan(storage, table, Spaces.FIRST_INDEX).size();
-      default -> {
-        KeyRange range =
-            read.equals("resumed scan")
-                ? new KeyRange.OfSpace(key("p", ""), null)
-                : new KeyRange.OfPartition(text("p"), SortRange.ALL, !read.equals("query"));
-        Page page =
-            Stages.await(
-                storage.range(
-                    new RangeRequest(
-                        table, Spaces.ITEMS, range, ENTRIES, 4 << 20, Fetch.VALUES, true),
-                    Model.deadline()));
-        yield page.more() && !page.entries().isEmpty() ? 0 : ENTRIES - page.entries().size();
-      }
+      case SCAN -> ENTRIES - Facts.scan(storage, table, Spaces.ITEMS).size();
+      case INDEX_SCAN -> ENTRIES - Facts.scan(storage, table, Spaces.FIRST_INDEX).size();
+      case RESUMED_SCAN -> missedByPage(storage, table, new KeyRange.OfSpace(key("p", ""), null));
+      case QUERY, BACKWARD_QUERY ->
+          missedByPage(
+              storage,
+              table,
+              new KeyRange.OfPartition(text("p"), SortRange.ALL, read == Call.BACKWARD_QUERY));
     };
   }
 
-  private static int missedBySnapshot(TableSnapshot snapshot, Disk disk, String read) {
-    String[] parts = read.split(AFTER, 2);
+  /** Inserts a key that exists. Applied has missed the entry, and Stale the table's record. */
+  private static int missedByInsert(StorageEngine storage, TableRevision table, ReadKey existing) {
+    Change insert =
+        Change.put(table.table(), Spaces.ITEMS, existing.key(), Expectation.absent(), text("x"));
+    CommitOutcome outcome =
+        Commits.commit(
+            storage, new Batch(WriteId.fresh(), List.of(table), List.of(insert)), Model.deadline());
+    return outcome instanceof CommitOutcome.Applied || outcome instanceof CommitOutcome.Stale
+        ? 1
+        : 0;
+  }
+
+  /** Reads the first page of all items. It may be short if it says that more follows. */
+  private static int missedByPage(StorageEngine storage, TableRevision table, KeyRange range) {
+    RangeRequest request =
+        new RangeRequest(table, Spaces.ITEMS, range, ENTRIES, 4 << 20, Fetch.VALUES, true);
+    Page page = Stages.await(storage.range(request, Model.deadline()));
+    return page.more() && !page.entries().isEmpty() ? 0 : ENTRIES - page.entries().size();
+  }
+
+  private static TableSnapshot openSnapshot(BackendUnderTest.Instance child, String name) {
+    return ContractAssertions.present(child.snapshots(), "a snapshot engine")
+        .openTableSnapshot(ACCOUNT, name, Model.deadline());
+  }
+
+  private static int missedByCursor(TableSnapshot snapshot, Disk disk, CursorRead read) {
     try (snapshot) {
       EntryCursor cursor =
-          switch (parts[0]) {
+          switch (read.method()) {
             case "items" -> snapshot.items();
             case "entries" -> snapshot.entries(Spaces.FIRST_INDEX);
             default -> snapshot.itemsInAnyOrder();
           };
-      int count = -1;
-      do {
-        if (++count == Integer.parseInt(parts[1])) {
+      for (int count = 0; ; count++) {
+        if (count == read.failAfter()) {
           disk.fail(Disk.Fault.READ);
         }
-      } while (count <= ENTRIES && cursor.next() != null);
-      return ENTRIES - count;
+        // Give up on a cursor that returns too many entries, because it might never end.
+        if (count > ENTRIES || cursor.next() == null) {
+          return ENTRIES - count;
+        }
+      }
     }
   }
 }

@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Looks for part of a batch in concurrent reads and pages. Every batch rewrites the same entries,
- * and alternately puts and deletes one more, so each instant shows one write ID.
+ * and alternately puts and deletes one more, so each instant shows one write ID. The value of each
+ * entry, "true" or "false", tells whether its batch put that alternating entry.
  */
 @Tag("DDB-11")
 @Tag(Contracts.FULL)
@@ -92,29 +93,24 @@ public abstract class AtomicityContract extends ContractTest {
           300,
           round -> {
             if (!readers.hasFailed()) {
-              model.commit(
-                  pair.stream()
-                      .map(
-                          at ->
-                              round % 2 == 0
-                                  ? Change.put(
-                                      at.table(),
-                                      at.space(),
-                                      at.key(),
-                                      Expectation.any(),
-                                      text("x"))
-                                  : Change.delete(
-                                      at.table(), at.space(), at.key(), Expectation.any()))
-                      .toList());
+              boolean present = round % 2 == 0;
+              model.commit(pair.stream().map(at -> putOrDelete(at, present)).toList());
             }
           });
     }
+  }
+
+  private static Change putOrDelete(ReadKey at, boolean put) {
+    return put
+        ? Change.put(at.table(), at.space(), at.key(), Expectation.any(), text("x"))
+        : Change.delete(at.table(), at.space(), at.key(), Expectation.any());
   }
 
   /** The keys are spread over a batch that is larger than common chunk sizes. */
   @Test
   void readsLargeBatchAtOneInstant() throws Exception {
     addKeys(createTable("Large"), largeBatch(6000), List.of(Spaces.ITEMS));
+    // 99 keys from the first to the last. With the alternating entry, a read has up to 100.
     List<ReadKey> spread =
         IntStream.range(0, 99)
             .mapToObj(i -> keys.get(i * (keys.size() - 1) / 98))
@@ -137,6 +133,8 @@ public abstract class AtomicityContract extends ContractTest {
         large ? 100 : 500,
         "DDB-3/torn-page",
         reader -> {
+          // Reader 0 scans the space, and reader 2 only its keys. Reader 1 reads partition "p"
+          // backward, and reader 3 forward.
           KeyRange range =
               reader % 2 == 0
                   ? new KeyRange.OfSpace(null, null)
@@ -151,22 +149,28 @@ public abstract class AtomicityContract extends ContractTest {
                   reader == 2 ? Fetch.KEYS : Fetch.VALUES,
                   true);
           Page page = Stages.await(storage().range(request, Model.deadline()));
+          // A partial page may end before the alternating entry, so it is not checked.
           return page.more() ? List.of() : page.entries();
         });
   }
 
+  /** Returns a number of keys that leaves room in a batch for the alternating entry. */
   private int largeBatch(int usual) {
     return Math.min(
         storage().limits().maxBatchEntries() - 1, backendUnderTest().repetitions(usual));
   }
 
+  /**
+   * Adds keys that every batch rewrites. A quarter have a partition of their own. The others share
+   * partition "p" with the alternating entry, and sort on both sides of it.
+   */
   private void addKeys(StoredTable table, int count, List<Integer> spaces) {
     tables.add(table);
     for (int space : spaces) {
       for (int i = 0; i < count; i++) {
-        keys.add(
-            new ReadKey(
-                table.id(), space, key(i % 4 == 1 ? "q" + i : "p", (i % 8 == 0 ? "a" : "z") + i)));
+        String partition = i % 4 == 1 ? "q" + i : "p";
+        String sort = (i % 8 == 0 ? "a" : "z") + i;
+        keys.add(new ReadKey(table.id(), space, key(partition, sort)));
       }
     }
   }
@@ -178,6 +182,7 @@ public abstract class AtomicityContract extends ContractTest {
         storage().read(tables.stream().map(StoredTable::at).toList(), all, true, Model.deadline()));
   }
 
+  /** Commits batches while each reader, given its number, repeats a read and checks it. */
   private void observe(int rounds, String id, IntFunction<List<Entry>> read) throws Exception {
     write(false);
     try (Observers readers =
@@ -192,6 +197,7 @@ public abstract class AtomicityContract extends ContractTest {
     }
   }
 
+  /** Rewrites all keys, and puts the alternating entry if it is to be present or deletes it. */
   private void write(boolean present) {
     Bytes value = text("" + present);
     List<Change> changes = new ArrayList<>();
@@ -225,6 +231,7 @@ public abstract class AtomicityContract extends ContractTest {
         "all entries are from one batch",
         batches <= 1,
         () -> "entries of " + batches + " batches");
+    // A read of only keys returns empty values, which tell nothing about the alternating entry.
     boolean present = entries.stream().anyMatch(entry -> entry.key().equals(ALTERNATING));
     require(
         id,

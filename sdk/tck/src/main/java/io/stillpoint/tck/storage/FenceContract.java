@@ -70,6 +70,15 @@ public abstract class FenceContract extends ContractTest {
     LOCKED_COMMIT
   }
 
+  /** The ways to read an entry. */
+  private enum Read {
+    GET,
+    SCAN,
+    READ_EACH,
+    RANGE_FORWARD,
+    RANGE_BACKWARD
+  }
+
   private StoredTable other;
   private volatile StoredTable table;
 
@@ -130,9 +139,7 @@ public abstract class FenceContract extends ContractTest {
         });
   }
 
-  /**
-   * A write that follows the deletion shows when the ID is used again, as by a swap that returns.
-   */
+  /** A late write would appear once the table's ID is reused, as when a table is swapped back. */
   @Test
   @Tag(Contracts.FULL)
   void appliesNoStaleWriteAfterDelete() throws Exception {
@@ -173,32 +180,7 @@ public abstract class FenceContract extends ContractTest {
   private void readMarker(int reader) {
     TableRevision planned = table.at();
     try {
-      Entry marker =
-          switch (reader % 4) {
-            case 0 -> read(planned, Spaces.ITEMS, MARKER);
-            case 1 -> Facts.scan(storage(), planned, Spaces.ITEMS).get(0);
-            case 2 ->
-                Stages.await(
-                        storage()
-                            .readEach(
-                                List.of(planned),
-                                List.of(new ReadKey(planned.table(), Spaces.ITEMS, MARKER)),
-                                true,
-                                Model.deadline()))
-                    .get(0);
-            default -> {
-              KeyRange range =
-                  new KeyRange.OfPartition(MARKER.partition(), SortRange.ALL, reader > 4);
-              yield Stages.await(
-                      storage()
-                          .range(
-                              new RangeRequest(
-                                  planned, Spaces.ITEMS, range, 1, 1000, Fetch.VALUES, true),
-                              Model.deadline()))
-                  .entries()
-                  .get(0);
-            }
-          };
+      Entry marker = readMarker(Read.values()[reader % Read.values().length], planned);
       require(
           "DDB-5/late-read",
           "a read at revision " + planned.revision() + " sees no write of a later one",
@@ -209,6 +191,26 @@ public abstract class FenceContract extends ContractTest {
     }
   }
 
+  private Entry readMarker(Read kind, TableRevision planned) {
+    return switch (kind) {
+      case GET -> read(planned, Spaces.ITEMS, MARKER);
+      case SCAN -> Facts.scan(storage(), planned, Spaces.ITEMS).get(0);
+      case READ_EACH -> {
+        List<ReadKey> keys = List.of(new ReadKey(planned.table(), Spaces.ITEMS, MARKER));
+        yield Stages.await(storage().readEach(List.of(planned), keys, true, Model.deadline()))
+            .get(0);
+      }
+      case RANGE_FORWARD, RANGE_BACKWARD -> {
+        KeyRange range =
+            new KeyRange.OfPartition(
+                MARKER.partition(), SortRange.ALL, kind == Read.RANGE_BACKWARD);
+        RangeRequest request =
+            new RangeRequest(planned, Spaces.ITEMS, range, 1, 1000, Fetch.VALUES, true);
+        yield Stages.await(storage().range(request, Model.deadline())).entries().get(0);
+      }
+    };
+  }
+
   @Test
   @Tag(Contracts.FULL)
   void letsOneCatalogChangeWin() throws Exception {
@@ -216,9 +218,9 @@ public abstract class FenceContract extends ContractTest {
         100,
         round -> {
           StoredTable created =
-              onlyWinner("creates of one name", caller -> createTable("Contested" + round));
+              onlyWinner("creates of one name", 4, caller -> createTable("Contested" + round));
           StoredTable altered =
-              onlyWinner("alters of one revision", caller -> alter(created, "by " + caller));
+              onlyWinner("alters of one revision", 4, caller -> alter(created, "by " + caller));
           requireEqual(
               "DDB-5/one-winner",
               "the winner's record is stored",
@@ -226,20 +228,23 @@ public abstract class FenceContract extends ContractTest {
               storage().describe(created.id(), Model.deadline()));
           onlyWinner(
               "an alter and a delete of one revision",
-              caller ->
-                  switch (caller) {
-                    case 0 -> alter(altered, "last");
-                    case 1 -> storage().delete(altered.at(), Model.deadline()).orElse(altered);
-                    default -> null;
-                  });
+              2,
+              caller -> caller == 0 ? alter(altered, "last") : delete(altered));
         });
   }
 
-  private StoredTable onlyWinner(String calls, IntFunction<StoredTable> call) throws Exception {
+  /** Returns the table as it was if the backend has removed it at once. */
+  private StoredTable delete(StoredTable old) {
+    return storage().delete(old.at(), Model.deadline()).orElse(old);
+  }
+
+  /** Races calls, and returns the result of the one that succeeds. */
+  private StoredTable onlyWinner(String calls, int callers, IntFunction<StoredTable> call)
+      throws Exception {
     List<StoredTable> winners =
         new ArrayList<>(
             Race.<StoredTable>run(
-                4,
+                callers,
                 caller ->
                     () -> {
                       try {
@@ -274,86 +279,110 @@ public abstract class FenceContract extends ContractTest {
                       changed.set(true);
                     }
                   }
-                  for (boolean late = false; write(write, planned, caller); late = changed.get()) {
-                    require(
-                        "DDB-5/late-write",
-                        write + " with an outdated revision is rejected",
-                        !late,
-                        () -> "it was accepted");
-                    writing.countDown();
-                  }
+                  writeUntilRejected(write, planned, caller, changed, writing);
                   return null;
                 })
         .get(0);
   }
 
-  /** Returns false if the write was rejected. Larger writes widen a gap between check and write. */
-  private boolean write(Write write, TableRevision planned, int writer) {
-    List<Entry> entries =
-        IntStream.range(
-                0, writer == WRITERS ? backendUnderTest().repetitions(150) : writer == 4 ? 20 : 1)
-            .mapToObj(i -> new Entry(key("w" + writer, "" + i), WriteId.fresh(), text("x")))
-            .toList();
-    try {
-      switch (write) {
-        case LOAD -> storage().load(planned, Spaces.ITEMS, entries, Model.deadline());
-        case LOAD_ITEMS ->
-            storage()
-                .loadItems(
-                    planned,
-                    entries.stream()
-                        .map(item -> new LoadedItem(item, Map.of(Spaces.FIRST_INDEX, item)))
-                        .toList(),
-                    Model.deadline());
-        case LOCKED_COMMIT -> {
-          ReadKey at = new ReadKey(planned.table(), Spaces.ITEMS, entries.get(0).key());
-          try (KeyLock lock =
-              storage().lock(List.of(planned), List.of(at), Model.deadline()).orElseThrow()) {
-            Change put = Change.put(at.table(), at.space(), at.key(), Expectation.any(), text("x"));
-            return lock.commit(new Batch(WriteId.fresh(), List.of(planned), List.of(put)))
-                instanceof CommitOutcome.Applied;
-          }
-        }
-        default -> {
-          List<TableRevision> tables =
-              write != Write.COMMIT_TO_TWO_TABLES
-                  ? List.of(planned)
-                  : writer % 2 == 0 ? List.of(other.at(), planned) : List.of(planned, other.at());
-          List<Change> puts = new ArrayList<>();
-          tables.forEach(
-              each ->
-                  entries.forEach(
-                      entry ->
-                          puts.add(
-                              Change.put(
-                                  each.table(),
-                                  Spaces.ITEMS,
-                                  entry.key(),
-                                  Expectation.any(),
-                                  entry.value()))));
-          if (write == Write.COMMIT_WITH_CHECK) {
-            puts.add(
-                Change.check(
-                    planned.table(),
-                    Spaces.ITEMS,
-                    key("w" + writer, "absent"),
-                    Expectation.absent()));
-          }
-          return isApplied(tables, puts)
-              && (write != Write.DELETE
-                  || isApplied(
-                      tables,
-                      puts.stream()
-                          .map(
-                              put ->
-                                  Change.delete(
-                                      put.table(), put.space(), put.key(), Expectation.any()))
-                          .toList()));
-        }
+  private void writeUntilRejected(
+      Write kind, TableRevision planned, int writer, AtomicBoolean changed, CountDownLatch writes) {
+    while (true) {
+      // Read first: a write that merely overlaps the change may succeed.
+      boolean startedAfterChange = changed.get();
+      if (!tryWrite(kind, planned, writer)) {
+        return;
       }
-      return true;
+      require(
+          "DDB-5/late-write",
+          kind + " with an outdated revision is rejected",
+          !startedAfterChange,
+          () -> "it was accepted");
+      writes.countDown();
+    }
+  }
+
+  /** Returns false if the write was not acknowledged. */
+  private boolean tryWrite(Write kind, TableRevision planned, int writer) {
+    List<Entry> entries = entriesOf(writer);
+    List<TableRevision> oneTable = List.of(planned);
+    try {
+      return switch (kind) {
+        case COMMIT -> isApplied(oneTable, puts(oneTable, entries));
+        case COMMIT_TO_TWO_TABLES -> {
+          // A backend might check only the first or the last table's revision.
+          List<TableRevision> both =
+              writer % 2 == 0 ? List.of(other.at(), planned) : List.of(planned, other.at());
+          yield isApplied(both, puts(both, entries));
+        }
+        case COMMIT_WITH_CHECK -> {
+          List<Change> changes = puts(oneTable, entries);
+          EntryKey absent = key("w" + writer, "absent");
+          changes.add(Change.check(planned.table(), Spaces.ITEMS, absent, Expectation.absent()));
+          yield isApplied(oneTable, changes);
+        }
+        case DELETE ->
+            isApplied(oneTable, puts(oneTable, entries))
+                && isApplied(oneTable, deletes(planned, entries));
+        case LOAD -> {
+          storage().load(planned, Spaces.ITEMS, entries, Model.deadline());
+          yield true;
+        }
+        case LOAD_ITEMS -> {
+          storage().loadItems(planned, withIndexEntries(entries), Model.deadline());
+          yield true;
+        }
+        case LOCKED_COMMIT -> commitUnderLock(planned, entries.get(0));
+      };
     } catch (StaleRevisionException | TransientException | OutcomeUnknownException e) {
       return false;
+    }
+  }
+
+  /**
+   * Two writers send large batches, which widen any gap between a backend's check and its write.
+   */
+  private List<Entry> entriesOf(int writer) {
+    int count =
+        switch (writer) {
+          case WRITERS -> backendUnderTest().repetitions(150);
+          case WRITERS / 2 -> 20;
+          default -> 1;
+        };
+    return IntStream.range(0, count)
+        .mapToObj(i -> new Entry(key("w" + writer, "" + i), WriteId.fresh(), text("x")))
+        .toList();
+  }
+
+  private static List<Change> puts(List<TableRevision> tables, List<Entry> entries) {
+    List<Change> puts = new ArrayList<>();
+    for (TableRevision each : tables) {
+      for (Entry entry : entries) {
+        puts.add(
+            Change.put(each.table(), Spaces.ITEMS, entry.key(), Expectation.any(), entry.value()));
+      }
+    }
+    return puts;
+  }
+
+  private static List<Change> deletes(TableRevision planned, List<Entry> entries) {
+    return entries.stream()
+        .map(entry -> Change.delete(planned.table(), Spaces.ITEMS, entry.key(), Expectation.any()))
+        .toList();
+  }
+
+  private static List<LoadedItem> withIndexEntries(List<Entry> items) {
+    return items.stream()
+        .map(item -> new LoadedItem(item, Map.of(Spaces.FIRST_INDEX, item)))
+        .toList();
+  }
+
+  private boolean commitUnderLock(TableRevision planned, Entry entry) {
+    List<TableRevision> tables = List.of(planned);
+    ReadKey key = new ReadKey(planned.table(), Spaces.ITEMS, entry.key());
+    try (KeyLock lock = storage().lock(tables, List.of(key), Model.deadline()).orElseThrow()) {
+      Batch batch = new Batch(WriteId.fresh(), tables, puts(tables, List.of(entry)));
+      return lock.commit(batch) instanceof CommitOutcome.Applied;
     }
   }
 

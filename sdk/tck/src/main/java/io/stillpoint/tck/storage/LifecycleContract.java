@@ -194,11 +194,9 @@ public abstract class LifecycleContract extends ContractTest {
       ContractAssertions.require(
           "DDB-12/deadline-outcome",
           "an Applied batch is stored and a Transient batch is not",
-          outcome instanceof CommitOutcome.Applied
-              ? stored
-              : outcome instanceof CommitOutcome.Transient
-                  ? !stored
-                  : outcome instanceof CommitOutcome.Unknown,
+          (outcome instanceof CommitOutcome.Applied && stored)
+              || (outcome instanceof CommitOutcome.Transient && !stored)
+              || outcome instanceof CommitOutcome.Unknown,
           () -> outcome + ", and an entry " + (stored ? "is" : "is not") + " stored");
     }
     return outcomes.stream().anyMatch(outcome -> !(outcome instanceof CommitOutcome.Applied));

@@ -54,6 +54,11 @@ public abstract class LinearizabilityContract extends ContractTest {
   private static final int CLIENTS = 5;
   private static final int CALLS = 25;
 
+  /** Three of five changes are puts. */
+  private static final List<Change.Kind> WEIGHTED_KINDS =
+      List.of(
+          Change.Kind.PUT, Change.Kind.PUT, Change.Kind.PUT, Change.Kind.DELETE, Change.Kind.CHECK);
+
   private List<TableRevision> tables = List.of();
 
   @Test
@@ -82,11 +87,7 @@ public abstract class LinearizabilityContract extends ContractTest {
   }
 
   private Void runClient(History history, int round, Random random) {
-    List<ReadKey> all = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      all.add(
-          new ReadKey(tables.get(i / 3).table(), Spaces.ITEMS, key(round + "-" + i / 2, "" + i)));
-    }
+    List<ReadKey> all = new ArrayList<>(keysOfRound(round));
     Map<ReadKey, Entry> seen = new HashMap<>();
     for (int call = 0; call < CALLS; call++) {
       Collections.shuffle(all, random);
@@ -103,6 +104,20 @@ public abstract class LinearizabilityContract extends ContractTest {
     return null;
   }
 
+  /**
+   * Returns the keys that all clients share: two in one partition, one in another and one in the
+   * second table. Each round has new keys, because the checker assumes that they start absent.
+   */
+  private List<ReadKey> keysOfRound(int round) {
+    TableId first = tables.get(0).table();
+    TableId second = tables.get(1).table();
+    return List.of(
+        new ReadKey(first, Spaces.ITEMS, key(round + "-0", "0")),
+        new ReadKey(first, Spaces.ITEMS, key(round + "-0", "1")),
+        new ReadKey(first, Spaces.ITEMS, key(round + "-1", "2")),
+        new ReadKey(second, Spaces.ITEMS, key(round + "-1", "3")));
+  }
+
   private void read(History history, List<ReadKey> keys, Map<ReadKey, Entry> seen) {
     History.Call call =
         history.invoke(
@@ -116,10 +131,9 @@ public abstract class LinearizabilityContract extends ContractTest {
     }
   }
 
+  /** Returns a random change, which may expect the entry that this client last read. */
   private static Change change(ReadKey at, @Nullable Entry seen, Random random) {
-    Change.Kind kind =
-        List.of(Change.Kind.PUT, Change.Kind.DELETE, Change.Kind.CHECK)
-            .get(Math.max(0, random.nextInt(5) - 2));
+    Change.Kind kind = WEIGHTED_KINDS.get(random.nextInt(WEIGHTED_KINDS.size()));
     Expectation expectation =
         kind == Change.Kind.CHECK || random.nextBoolean()
             ? Expectation.unchanged(seen)
@@ -131,13 +145,14 @@ public abstract class LinearizabilityContract extends ContractTest {
         expectation,
         kind,
         kind == Change.Kind.PUT ? text("x") : null,
-        kind != Change.Kind.CHECK);
+        /* wantOld= */ kind != Change.Kind.CHECK);
   }
 
   private void commit(History history, List<Change> changes) {
     Batch batch = new Batch(WriteId.fresh(), tables, changes);
     List<Operation.Write> writes =
         changes.stream().map(change -> write(change, batch.writeId())).toList();
+    // In a history, only a single write can return the old item; a transaction returns nothing.
     boolean single = changes.size() == 1 && changes.get(0).wantOld();
     History.Call call =
         history.invoke(

@@ -128,6 +128,7 @@ public abstract class ModelContract extends ContractTest {
         .equals(PARTITIONS.stream().sorted().toList());
   }
 
+  /** Makes one random call. Of 400 steps, 160 commit and one deletes and recreates a table. */
   private void step() throws IOException {
     StoredTable table = model.table(pick(tables));
     int choice = random.nextInt(400);
@@ -182,6 +183,10 @@ public abstract class ModelContract extends ContractTest {
     model.commit(List.copyOf(changes.values()));
   }
 
+  /**
+   * Returns a random expectation. One in ten ignores the stored entry and may fail. The others
+   * hold, so that most batches are applied.
+   */
   private Expectation expectation(ReadKey at, Change.Kind kind) {
     int choice = random.nextInt(20);
     if (choice < 2) {
@@ -245,14 +250,14 @@ public abstract class ModelContract extends ContractTest {
     Page actual = Stages.await(storage().range(request, Model.deadline()));
     int size = actual.entries().size();
     boolean isShort = size < expected.entries().size();
+    // A backend may end a page early, but only after at least one entry.
+    List<Entry> required =
+        isShort ? expected.entries().subList(0, Math.max(1, size)) : expected.entries();
+    boolean moreFollows = isShort || expected.more();
     require(
         "DDB-3/model-range",
         "a page is the model's page or a nonempty start of it, and says if more follows",
-        actual
-                .entries()
-                .equals(
-                    isShort ? expected.entries().subList(0, Math.max(1, size)) : expected.entries())
-            && (actual.more() || !(isShort || expected.more())),
+        actual.entries().equals(required) && (actual.more() || !moreFollows),
         () -> actual + ", not " + expected + ", for " + request);
   }
 
@@ -271,6 +276,7 @@ public abstract class ModelContract extends ContractTest {
     Comparator<EntryKey> order =
         Comparator.comparing(EntryKey::partition, backendUnderTest().partitionOrder())
             .thenComparing(EntryKey::sort);
+    // LEAST means the start of the space, even if the partition order puts other keys before it.
     Predicate<EntryKey> inside =
         range instanceof KeyRange.OfPartition part
             ? key -> key.partition().equals(part.partition()) && part.sorts().contains(key.sort())
@@ -307,7 +313,10 @@ public abstract class ModelContract extends ContractTest {
     model.alter(table.id(), bytes(pick(List.of(1, 100, 70_000))), indexes);
   }
 
-  /** The later comparisons show if one of these calls has an effect. */
+  /**
+   * Makes calls with a table's past or future revision, and requires each to be rejected as stale.
+   * The later comparisons show if one of these calls has an effect.
+   */
   private void callOutdated() {
     if (outdated.isEmpty()) {
       return;
@@ -375,6 +384,7 @@ public abstract class ModelContract extends ContractTest {
                 call));
   }
 
+  /** Returns a random key in a space of the table, other than the TTL space and the queues. */
   private ReadKey address(StoredTable table) {
     List<Integer> spaces =
         table.spaces().stream()
@@ -396,6 +406,7 @@ public abstract class ModelContract extends ContractTest {
     return hasHeaders(at.space()) ? Model.value(at.key(), content) : content;
   }
 
+  /** Returns whether values start with a header, which holds the hash that segments select by. */
   private static boolean hasHeaders(int space) {
     return space == Spaces.ITEMS || Spaces.isIndex(space);
   }

@@ -33,13 +33,19 @@ public final class KeyRecovery {
 
   /** What a restore does with a saved key. */
   public enum Outcome {
+    /** The key is stored, or would be if the restore were applied. */
     RESTORE,
+    /** This server has the key already. */
     PRESENT,
+    /** The key is skipped, because its ID is revoked here or in the saved state. */
     REVOKED,
     /** An active key of this server has a revoked ID, as a supplied key may. */
     REVOKED_HERE,
+    /** Another active key has the name. */
     NAME_TAKEN,
+    /** The key is skipped, because the server runs with {@code --no-auth}. */
     NO_AUTH,
+    /** Neither the given master key nor this server's decrypts the secret. */
     NEEDS_MASTER_KEY
   }
 
@@ -75,6 +81,7 @@ public final class KeyRecovery {
             .toList();
     MasterKey given = masterKey == null ? null : read(masterKey, saved);
     Set<String> banned = new HashSet<>(revoked);
+    // A dry run adds nothing, and only reads the IDs that this server knows to be revoked.
     banned.addAll(ring.addRevoked(apply ? revoked : Set.of()));
     List<StoredKey> present = ring.refresh().stream().filter(key -> !key.isRevoked()).toList();
     Map<String, Outcome> outcomes = new TreeMap<>();
@@ -83,7 +90,7 @@ public final class KeyRecovery {
         .forEach(key -> outcomes.put(key.name(), Outcome.REVOKED_HERE));
     for (StoredKey key : saved) {
       Optional<String> secret = secret(key, given);
-      Outcome outcome = secret.isPresent() ? Outcome.RESTORE : Outcome.NEEDS_MASTER_KEY;
+      Outcome outcome;
       if (banned.contains(key.id())) {
         outcome = Outcome.REVOKED;
       } else if (present.stream().anyMatch(other -> other.id().equals(key.id()))) {
@@ -92,9 +99,15 @@ public final class KeyRecovery {
         outcome = Outcome.NAME_TAKEN;
       } else if (ring.isNoAuth()) {
         outcome = Outcome.NO_AUTH;
-      } else if (apply) {
-        secret.ifPresent(text -> ring.add(key, text));
+      } else if (secret.isEmpty()) {
+        outcome = Outcome.NEEDS_MASTER_KEY;
+      } else {
+        outcome = Outcome.RESTORE;
+        if (apply) {
+          ring.add(key, secret.get());
+        }
       }
+      // REVOKED_HERE takes precedence over the outcome of a saved key with the same name.
       outcomes.putIfAbsent(key.name(), outcome);
     }
     return outcomes;

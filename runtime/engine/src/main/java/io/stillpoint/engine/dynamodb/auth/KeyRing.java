@@ -61,6 +61,7 @@ public final class KeyRing {
   /**
    * The result of one refresh. Keys are identified by their IDs.
    *
+   * @param undecryptable the active keys that this server's master key cannot decrypt
    * @param refusal why the {@link StartOptions} cannot be honored
    */
   record State(
@@ -79,6 +80,7 @@ public final class KeyRing {
   /** Orders refreshes and changes, and guards {@link #revoked}. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  /** The IDs of all keys known to be revoked. The key folder keeps them, to outlast a restore. */
   private final Set<String> revoked = new TreeSet<>();
 
   /** Null until the first refresh. */
@@ -331,20 +333,19 @@ public final class KeyRing {
         .formatted(key.name(), cause.getMessage());
   }
 
+  /**
+   * Reads the keys, publishes them to requests, and returns them. It also repairs the store: it
+   * adds a supplied key that is missing, continues a rotation, and repeats lost revocations. After
+   * each repair it starts over, to read the rows that it has changed. Call it under the lock.
+   */
   private List<StoredKey> load(Deadline deadline) {
     List<VersionedRow> stored = rows.list(deadline);
     List<String> problems = new ArrayList<>();
-    List<StoredKey> keys = new ArrayList<>();
-    for (VersionedRow row : stored) {
-      try {
-        keys.add(StoredKey.decode(row));
-      } catch (UnreadableRecordException e) {
-        problems.add("Ignoring the key '" + row.key() + "': " + e.reason() + ".");
-      }
-    }
+    List<StoredKey> keys = decodeReadable(stored, problems);
     keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
-    boolean required =
-        syncFolder(!stored.isEmpty() || (state != null && state.signaturesRequired()), problems);
+    // A store that has lost its keys must not open the server to unsigned requests.
+    boolean keysSeen = !stored.isEmpty() || (state != null && state.signaturesRequired());
+    boolean required = syncFolder(keysSeen, problems);
     Optional<String> refusal = Optional.empty();
     Optional<Credential> missing =
         options.supplied().filter(own -> isAbsent(own.key(), stored, keys));
@@ -354,8 +355,27 @@ public final class KeyRing {
         return load(deadline);
       }
     }
-    boolean converted = rotation.resume(active(keys), problems, deadline);
+    boolean reencrypted = rotation.resume(active(keys), problems, deadline);
     publish(required, keys, problems, refusal);
+    boolean revokedAgain = repeatLostRevocations(keys, deadline);
+    return reencrypted || revokedAgain ? load(deadline) : keys;
+  }
+
+  /** Decodes the rows, and adds a problem for each one that is unreadable. */
+  private static List<StoredKey> decodeReadable(List<VersionedRow> stored, List<String> problems) {
+    List<StoredKey> keys = new ArrayList<>();
+    for (VersionedRow row : stored) {
+      try {
+        keys.add(StoredKey.decode(row));
+      } catch (UnreadableRecordException e) {
+        problems.add("Ignoring the key '" + row.key() + "': " + e.reason() + ".");
+      }
+    }
+    return keys;
+  }
+
+  /** Revokes the rows that are active despite a revoked ID. Returns whether there were any. */
+  private boolean repeatLostRevocations(List<StoredKey> keys, Deadline deadline) {
     List<StoredKey> restored =
         keys.stream().filter(key -> !key.isRevoked() && revoked.contains(key.id())).toList();
     for (StoredKey key : restored) {
@@ -364,9 +384,10 @@ public final class KeyRing {
           "Revoked the key '{}' again, because a restore of the metadata store brought it back.",
           key.name());
     }
-    return restored.isEmpty() && !converted ? keys : load(deadline);
+    return !restored.isEmpty();
   }
 
+  /** Returns whether no row has the key's name, not even an unreadable one, and none its ID. */
   private static boolean isAbsent(StoredKey key, List<VersionedRow> stored, List<StoredKey> keys) {
     return stored.stream().noneMatch(row -> row.key().equals(key.name()))
         && keys.stream().noneMatch(other -> other.id().equals(key.id()));
@@ -390,9 +411,16 @@ public final class KeyRing {
     return Optional.empty();
   }
 
-  /** Merges the revoked IDs with those on disk, and returns whether signatures are required. */
+  /**
+   * Merges the revoked IDs with those on disk, and returns whether signatures are required. The
+   * file of revoked IDs exists once this server has seen a key, so it requires them after a restart
+   * too. So does a folder that cannot be read.
+   *
+   * @param keysSeen whether the store has keys, or signatures were required before this refresh
+   */
   private boolean syncFolder(boolean keysSeen, List<String> problems) {
     if (isLoaded() && !keysSeen) {
+      // The first refresh found no file, and there is still nothing to write.
       return false;
     }
     try {
@@ -411,6 +439,7 @@ public final class KeyRing {
     }
   }
 
+  /** Decrypts the active keys that are new or changed, logs new problems, and sets the state. */
   private void publish(
       boolean required, List<StoredKey> keys, List<String> problems, Optional<String> refusal) {
     Map<String, Credential> usable = new HashMap<>();
@@ -428,7 +457,8 @@ public final class KeyRing {
             key.id(),
             known != null && known.key().equals(key) ? known : folder.masterKey(key).decrypt(key));
       } catch (IOException e) {
-        // Servers that start together may each have generated a master key.
+        // Servers that start together may each have generated a master key. A supplied key works
+        // nonetheless, because this server knows its secret.
         options
             .origin(key)
             .ifPresentOrElse(own -> usable.put(key.id(), own), () -> undecryptable.add(key.id()));

@@ -38,6 +38,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the four operations of DynamoDB Streams. Thread-safe. */
 public record StreamOperations(
@@ -71,21 +72,15 @@ public record StreamOperations(
   }
 
   /**
-   * Returns the streams from the start on, in order: at least one more than the limit, if there are
-   * as many.
+   * Returns the streams that follow ExclusiveStartStreamArn, in order, including those of deleted
+   * tables. The result exceeds the request's limit if another page follows.
    */
   private List<StreamRef> list(Caller caller, ListStreams request, Deadline deadline) {
     StreamRef start = request.exclusiveStart();
     TableRef only = request.table();
-    List<TableInfo> named =
-        only == null ? List.of() : finder.find(caller.account(), only, deadline).stream().toList();
-    Stream<TableInfo> tables =
-        only != null
-            ? named.stream()
-            : registry.listAll(deadline).stream()
-                .filter(row -> row.account().equals(caller.account()) && caller.maySee(row.name()))
-                .filter(row -> start == null || row.name().compareTo(start.table().name()) >= 0)
-                .flatMap(row -> finder.find(row, deadline).stream());
+    Optional<TableInfo> named =
+        only == null ? Optional.empty() : finder.find(caller.account(), only, deadline);
+    Stream<TableInfo> tables = only == null ? tablesFrom(caller, start, deadline) : named.stream();
     Predicate<StreamRef> isAfterStart = ref -> start == null || ORDER.compare(ref, start) > 0;
     NavigableSet<StreamRef> found = new TreeSet<>(ORDER);
     tables
@@ -93,7 +88,7 @@ public record StreamOperations(
         .filter(isAfterStart)
         .limit(request.limit() + 1L)
         .forEach(found::add);
-    // Read these last: a deletion adds them before it drops the table.
+    // Read the streams of deleted tables last: a deletion saves them before it drops the table.
     List<StreamRef> ended =
         deleted.list(caller.account(), only == null ? null : only.name()).stream()
             .filter(table -> caller.maySee(table.name()))
@@ -104,6 +99,15 @@ public record StreamOperations(
     }
     ended.stream().filter(isAfterStart).forEach(found::add);
     return List.copyOf(found);
+  }
+
+  /** Looks up the caller's tables lazily, beginning with the table of {@code start}, if any. */
+  private Stream<TableInfo> tablesFrom(
+      Caller caller, @Nullable StreamRef start, Deadline deadline) {
+    return registry.listAll(deadline).stream()
+        .filter(row -> row.account().equals(caller.account()) && caller.maySee(row.name()))
+        .filter(row -> start == null || row.name().compareTo(start.table().name()) >= 0)
+        .flatMap(row -> finder.find(row, deadline).stream());
   }
 
   private Stream<StreamRef> streamsOf(TableInfo table) {
@@ -120,26 +124,36 @@ public record StreamOperations(
         (deadline, memory) -> {
           TableInfo table = find(caller.account(), ref, deadline);
           StreamDefinition stream = StreamReader.find(table.definition(), ref, now());
-          Optional<StreamDefinition> before =
+          // Empty if the update in progress adds the stream.
+          Optional<StreamDefinition> beforeUpdate =
               ChangeLogSettings.of(table.beforeUpdate()).streams().stream()
                   .filter(old -> old.id() == stream.id())
                   .findAny();
-          boolean stored =
-              table.status() != TableStatus.CREATING && (before.isPresent() || !table.isPending());
-          LogHead.Span span = stored ? read(caller, ref, deadline, StreamReader::span) : null;
-          StreamStatus status;
-          if (span == null || before.isEmpty()) {
-            status = StreamStatus.ENABLING;
-          } else if (stream.isEnabled() && table.status() != TableStatus.DELETING) {
-            status = StreamStatus.ENABLED;
-          } else {
-            status =
-                before.get().isEnabled() || !span.isClosed()
-                    ? StreamStatus.DISABLING
-                    : StreamStatus.DISABLED;
-          }
+          // The instance may not have applied a pending update, and then has no log to read.
+          boolean addedByPendingUpdate = beforeUpdate.isEmpty() && table.isPending();
+          boolean readable = table.status() != TableStatus.CREATING && !addedByPendingUpdate;
+          LogHead.Span span = readable ? read(caller, ref, deadline, StreamReader::span) : null;
+          StreamStatus status =
+              span == null || beforeUpdate.isEmpty()
+                  ? StreamStatus.ENABLING
+                  : statusAfterEnabling(table, stream, beforeUpdate.get(), span);
           return StreamResponses.description(request, table.definition(), stream, span, status);
         });
+  }
+
+  /**
+   * Returns the status of a stream that is past ENABLING. It is DISABLED only once the update or
+   * deletion that disables it has taken effect, and all its records are in the log.
+   *
+   * @param beforeUpdate the stream before the update in progress; without one, the current stream
+   */
+  private static StreamStatus statusAfterEnabling(
+      TableInfo table, StreamDefinition stream, StreamDefinition beforeUpdate, LogHead.Span span) {
+    if (stream.isEnabled() && table.status() != TableStatus.DELETING) {
+      return StreamStatus.ENABLED;
+    }
+    boolean ended = !beforeUpdate.isEnabled() && span.isClosed();
+    return ended ? StreamStatus.DISABLED : StreamStatus.DISABLING;
   }
 
   private Call getShardIterator(Caller caller, Json.Obj body) {
@@ -172,6 +186,7 @@ public record StreamOperations(
         });
   }
 
+  /** Reads a stream from its table or, if that is deleted, from the log that was saved. */
   private <T> T read(
       Caller caller, StreamRef ref, Deadline deadline, Function<StreamReader, T> call) {
     Function<ChangeLog, T> onLog = log -> call.apply(new StreamReader(log, logs.sequencer(), ref));

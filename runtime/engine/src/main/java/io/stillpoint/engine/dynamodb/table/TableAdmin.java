@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -299,6 +298,7 @@ public final class TableAdmin implements Tables {
     return rows.stream().distinct().sorted(Comparator.comparing(OrphanSummary::instance)).toList();
   }
 
+  /** Describes an orphaned copy. A protected one gets no name, because it cannot be reclaimed. */
   private static OrphanSummary summarizeOrphan(TableCopies table, LocatedTable copy) {
     String detail =
         table
@@ -332,19 +332,16 @@ public final class TableAdmin implements Tables {
   @Override
   public List<String> reclaim(String instance, List<String> data) {
     Deadline deadline = Deadline.after(RECLAIM_TIMEOUT);
-    Map<Boolean, List<String>> byIsTable =
-        data.stream().collect(Collectors.partitioningBy(name -> name.contains("/")));
+    // The label of a table's copy has a slash, and the name of a backend's own orphan has none.
+    List<String> copyLabels = data.stream().filter(name -> name.contains("/")).toList();
+    List<String> backendOrphans = data.stream().filter(name -> !name.contains("/")).toList();
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       List<String> removed = new ArrayList<>();
-      if (!byIsTable.getOrDefault(true, List.of()).isEmpty()) {
-        removed.addAll(reclaimCopies(instance, byIsTable.getOrDefault(true, List.of()), deadline));
+      if (!copyLabels.isEmpty()) {
+        removed.addAll(reclaimCopies(instance, copyLabels, deadline));
       }
-      if (!byIsTable.getOrDefault(false, List.of()).isEmpty()) {
-        removed.addAll(
-            lease
-                .service()
-                .diagnostics()
-                .reclaim(byIsTable.getOrDefault(false, List.of()), deadline));
+      if (!backendOrphans.isEmpty()) {
+        removed.addAll(lease.service().diagnostics().reclaim(backendOrphans, deadline));
       }
       return removed;
     } catch (ServiceException | StorageException e) {

@@ -75,8 +75,13 @@ final class IndexBackfill {
   private final int space;
   private final int pageEntries;
   private @Nullable EntryKey nextKey;
+
+  /** The value to which the last batch raised the stored watermark. */
   private long watermark;
+
+  /** How many index entries the last step found in place already. */
   private long entriesFound;
+
   private @Nullable TableInfo lastRead;
   private final AtomicLong scanned = new AtomicLong();
 
@@ -130,7 +135,10 @@ final class IndexBackfill {
     return Optional.empty();
   }
 
-  /** Returns whether the last step passed a page's worth of entries that clients had written. */
+  /**
+   * Returns whether the scan is among items that clients wrote after the index was added. The sign
+   * is that the last step found a whole page of index entries in place.
+   */
   boolean isFollowingWriters() {
     return entriesFound >= pageEntries;
   }
@@ -204,8 +212,12 @@ final class IndexBackfill {
         from = page.entries().get(page.entries().size() - 1).key().next();
       }
     } while (items.isEmpty() && page.more() && !until.hasPassed());
-    // Skipped items need one batch too, for its watermark.
-    for (int i = 0; i < Math.max(items.size(), Math.min(1, read)); i += ITEMS_PER_BATCH) {
+    // If all items were skipped, an empty batch still raises the watermark for them.
+    boolean skippedAll = read > 0 && items.isEmpty();
+    if (skippedAll && !putEntries(target, List.of())) {
+      return Step.MORE;
+    }
+    for (int i = 0; i < items.size(); i += ITEMS_PER_BATCH) {
       if (!putEntries(target, items.subList(i, Math.min(items.size(), i + ITEMS_PER_BATCH)))) {
         return Step.MORE;
       }
@@ -242,6 +254,7 @@ final class IndexBackfill {
         : lackingEntries(target, items);
   }
 
+  /** Returns the items whose index entry is missing or outdated, and counts those in place. */
   private List<Entry> lackingEntries(Target target, List<Entry> items) {
     List<Entry> owners = new ArrayList<>();
     List<Entry> expected = new ArrayList<>();
@@ -349,6 +362,11 @@ final class IndexBackfill {
             IndexEntries.value(table, index, item.key(), key, image, item.writeId()));
   }
 
+  /**
+   * The index that one step writes to, at the table revision that the step has read.
+   *
+   * @param derive returns an item's index entry, or null if the item is not indexed
+   */
   private record Target(
       StorageEngine storage, StoredTable stored, int space, UnaryOperator<Entry> derive) {
     /** Returns the change that writes an item's index entry, or null if the item is not indexed. */

@@ -79,8 +79,12 @@ public final class ControlPlane implements AutoCloseable {
   private final Consumer<String> listener = this::onInstanceChanged;
   private final ReconcilerStats stats = new ReconcilerStats();
   private final AtomicBoolean passRequested = new AtomicBoolean();
+
+  /** The instances for which {@link #admit} is queued. */
   private final Set<String> admitting = ConcurrentHashMap.newKeySet();
-  private final Set<String> recovered = ConcurrentHashMap.newKeySet();
+
+  /** The serving instances for which {@link #scanTables} was queued since the last full pass. */
+  private final Set<String> scanned = ConcurrentHashMap.newKeySet();
 
   /**
    * Cancels the next delayed pass, or is null. This field and the next are guarded by {@link
@@ -213,7 +217,7 @@ public final class ControlPlane implements AutoCloseable {
    * abandoned, and changes that committed although their outcome was reported as unknown.
    */
   void requestFullPass() {
-    recovered.clear();
+    scanned.clear();
     wake("timer");
     workers.schedule(this::refreshIdentities, Duration.ZERO);
   }
@@ -244,12 +248,12 @@ public final class ControlPlane implements AutoCloseable {
       }
       String name = instance.name();
       if (!instance.isServing()) {
-        recovered.remove(name);
+        scanned.remove(name);
         if (!instance.admitted() && admitting.add(name)) {
           workers.schedule(() -> admit(name), Duration.ZERO);
         }
-      } else if (recovered.add(name)) {
-        workers.schedule(() -> recover(name), Duration.ZERO);
+      } else if (scanned.add(name)) {
+        workers.schedule(() -> scanTables(name), Duration.ZERO);
       }
     }
     resumeIntents();
@@ -280,12 +284,13 @@ public final class ControlPlane implements AutoCloseable {
     }
   }
 
-  private void recover(String instance) {
+  /** Schedules the transitions and jobs that the tables of an instance call for. */
+  private void scanTables(String instance) {
     try {
       transitions.recover(instance);
     } catch (StorageException | ServiceException e) {
       LOG.info("Cannot list the tables of instance '{}'; will retry: {}", instance, e.getMessage());
-      recovered.remove(instance);
+      scanned.remove(instance);
       schedulePass(RETRY_DELAY);
     }
   }

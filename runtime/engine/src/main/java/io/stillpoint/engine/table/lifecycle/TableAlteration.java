@@ -84,26 +84,33 @@ final class TableAlteration {
     }
   }
 
-  /** Records the intent of an update whose attempt failed, or else reports that failure. */
+  /**
+   * Records the intent of an update whose attempt failed, so that the poller can finish it.
+   *
+   * @throws StaleRevisionException if another intent holds the table's name and nothing was
+   *     changed. The caller can then validate the request again
+   * @throws ServiceException if the intent was not recorded for another reason, or if the outcome
+   *     of the attempt or of the recording is unknown
+   */
   private void begin(TableIntent intent, RuntimeException failure) {
-    boolean unknown = failure instanceof OutcomeUnknownException;
-    boolean overtaken = false;
+    boolean mayTakeEffect = failure instanceof OutcomeUnknownException;
+    boolean nameHeld = false;
     try {
-      overtaken = intents.begin(intent, defaultDeadline()).isPresent();
-      if (!overtaken) {
+      nameHeld = intents.begin(intent, defaultDeadline()).isPresent();
+      if (!nameHeld) {
         return;
       }
     } catch (StorageException | ServiceException e) {
-      unknown |= e instanceof OutcomeUnknownException;
+      mayTakeEffect |= e instanceof OutcomeUnknownException;
     } finally {
       intents.release(intent);
     }
     String name = intent.definition().name();
     String reason = "The backend instance '" + intent.instance() + "' did not finish in time.";
-    if (unknown) {
+    if (mayTakeEffect) {
       throw TableErrors.outcomeUnknown(intent.operation(), name, intent.instance(), reason);
     }
-    throw overtaken ? new StaleRevisionException(reason, 0) : notChanged(name, reason);
+    throw nameHeld ? new StaleRevisionException(reason, 0) : notChanged(name, reason);
   }
 
   private static ServiceException notChanged(String table, String reason) {
@@ -180,7 +187,8 @@ final class TableAlteration {
       if (log.streams().equals(ChangeLogSettings.of(table.definition()).streams())) {
         return next;
       }
-      // A stream is named after the time of planning, and the response has given its ARN.
+      // A stream is named after the time of planning, so planning again has renamed it. Keep the
+      // accepted streams, because the response has given the client their ARN.
       ChangeLogSettings accepted = ChangeLogSettings.of(intent.definition());
       return next.with(ChangeLogSettings.SETTING, accepted.withFloor(log.floor()));
     } catch (ServiceException e) {

@@ -218,27 +218,45 @@ public final class TableLifecycle {
    */
   Optional<Instant> resume(Deadline deadline) {
     Instant next = null;
-    Set<String> slowInstances = new HashSet<>();
+    Set<String> timedOutInstances = new HashSet<>();
     for (TableIntent intent : deletion.refreshIntents(deadline)) {
-      Duration delay = intents.remainingDelay(intent);
-      Instant retryAt = clock.instant().plus(delay.isZero() ? RETRY_DELAY : delay);
-      if (delay.isZero()
-          && !intents
-              .slow()
-              .submit(intent.instance(), intent.key(), slow -> claimAndResume(intent, slow))
-          && !slowInstances.contains(intent.instance())) {
-        // Each intent gets its own deadline, so that a slow instance does not starve the others.
-        Attempt attempt = Attempt.of(INTENT_TIMEOUT);
-        retryAt = claimAndResume(intent, attempt);
-        if (attempt.deadline().hasPassed()) {
-          slowInstances.add(intent.instance());
-        }
-      }
+      Instant retryAt = resumeOrPostpone(intent, timedOutInstances);
       if (retryAt != null && (next == null || retryAt.isBefore(next))) {
         next = retryAt;
       }
     }
     return Optional.ofNullable(next);
+  }
+
+  /**
+   * Resumes an intent on this thread, unless it must wait or is known to be slow.
+   *
+   * @param timedOutInstances the instances that have used up an attempt's time in this pass. This
+   *     method adds to them, and postpones their other intents
+   * @return when to look at the intent again, or null if it is complete or already claimed
+   */
+  private @Nullable Instant resumeOrPostpone(TableIntent intent, Set<String> timedOutInstances) {
+    Duration takeoverDelay = intents.remainingDelay(intent);
+    if (!takeoverDelay.isZero()) {
+      // The server that started the intent may still be working on it.
+      return clock.instant().plus(takeoverDelay);
+    }
+    Instant soon = clock.instant().plus(RETRY_DELAY);
+    // An intent that was slow before runs on its instance's own threads, with more time.
+    boolean runsInBackground =
+        intents
+            .slow()
+            .submit(intent.instance(), intent.key(), slow -> claimAndResume(intent, slow));
+    if (runsInBackground || timedOutInstances.contains(intent.instance())) {
+      return soon;
+    }
+    // Each intent gets its own deadline, so that a slow instance does not starve the others.
+    Attempt attempt = Attempt.of(INTENT_TIMEOUT);
+    Instant retryAt = claimAndResume(intent, attempt);
+    if (attempt.deadline().hasPassed()) {
+      timedOutInstances.add(intent.instance());
+    }
+    return retryAt;
   }
 
   /** Returns the time of the next attempt, or null if the intent is complete or already claimed. */

@@ -81,14 +81,19 @@ public record TableCopies(
     } else if (others(serving).anyMatch(other -> other.rivals(serving))) {
       return Diagnosis.DUPLICATE;
     }
-    boolean unrecorded =
-        serving.instance().equals(registration.instance())
-            ? serving.swap() != null && swap == null
-            : swap == null || !swap.running();
-    if (unrecorded) {
+    if (lacksSwapRecord(serving)) {
       return Diagnosis.UNRECORDED_SWAP;
     }
     return orphans(others(serving)).isEmpty() ? Diagnosis.CONSISTENT : Diagnosis.STALE_COPY;
+  }
+
+  /** Returns whether the serving copy shows a swap that no swap record accounts for. */
+  private boolean lacksSwapRecord(LocatedTable serving) {
+    if (serving.instance().equals(requireRegistration().instance())) {
+      return serving.swap() != null && swap == null;
+    }
+    // The table has cut over, and only a running swap will still update the registration.
+    return swap == null || !swap.running();
   }
 
   public boolean disagrees() {
@@ -100,6 +105,7 @@ public record TableCopies(
     return Objects.requireNonNull(registration, "registration");
   }
 
+  /** Returns the registered instance or, if its copy has cut over, the instance it moved to. */
   private String expectedInstance() {
     return on(requireRegistration().instance())
         .filter(copy -> copy.hasRole(Role.MOVED))
@@ -116,6 +122,7 @@ public record TableCopies(
     };
   }
 
+  /** Leaves out the inactive copies on the instances of the open swap, which may need them. */
   private List<LocatedTable> orphans(Stream<LocatedTable> candidates) {
     return candidates
         .filter(
@@ -144,12 +151,14 @@ public record TableCopies(
         || others(copy).anyMatch(other -> other.rivals(copy))) {
       return false;
     }
-    // An active registered copy may have accepted writes since it was restored.
-    return registration == null
-        || registration.instance().equals(copy.instance())
-        || (reachable.contains(registration.instance())
-            && reachable.contains(expectedInstance())
-            && on(registration.instance()).filter(LocatedTable::isActive).isEmpty());
+    if (registration == null || registration.instance().equals(copy.instance())) {
+      return true;
+    }
+    // The registered copy or its successor may have accepted writes that this copy lacks. Both
+    // instances must therefore be reachable, and the registered copy must not be active.
+    return reachable.contains(registration.instance())
+        && reachable.contains(expectedInstance())
+        && on(registration.instance()).filter(LocatedTable::isActive).isEmpty();
   }
 
   long highestCutoverNumber() {

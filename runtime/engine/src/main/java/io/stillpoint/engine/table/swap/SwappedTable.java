@@ -132,6 +132,11 @@ final class SwappedTable {
         : Source.PLAIN;
   }
 
+  /**
+   * Classifies the target. If the source is unregistered, missing or retired, the target may hold
+   * the only current data. It is then protected, unless a cutover to it has committed or it is
+   * {@linkplain #isDisposable disposable}.
+   */
   private Target targetState(Source sourceState, @Nullable LocatedTable owned) {
     if (target == null) {
       return targetFailure == null ? Target.ABSENT : Target.UNREACHABLE;
@@ -157,18 +162,24 @@ final class SwappedTable {
         && (!target().isComplete() || record.state() == State.FINISHING);
   }
 
+  /** Classifies a target that the source supersedes, by whether a move can continue with it. */
   private Target checkpointState(@Nullable LocatedTable owned) {
     if (goal != Goal.MOVE || target().isActive() || !isInSwap(target(), record)) {
       return Target.UNUSABLE;
     } else if (progress.watermark == 0 || !isAtCheckpoint()) {
-      return source().succeeds(target())
-              && source().cutoverNumber() == target().requireSwap().cutoverNumber()
-          ? Target.REUSABLE
-          : Target.UNUSABLE;
+      // Without a valid checkpoint, only the old copy is a known starting point.
+      return isOldCopyOfLastCutover() ? Target.REUSABLE : Target.UNUSABLE;
     } else if (phase == SwapPhase.PENDING && target().isComplete()) {
+      // A new move finds the valid checkpoint of an earlier one, on a copy that needs no bulk copy.
       return Target.REUSABLE;
     }
     return target().equals(owned) ? Target.OWNED : Target.UNFENCED;
+  }
+
+  /** Returns whether the target was retired by the cutover that made the source serve. */
+  private boolean isOldCopyOfLastCutover() {
+    return source().succeeds(target())
+        && source().cutoverNumber() == target().requireSwap().cutoverNumber();
   }
 
   private static boolean isInSwap(LocatedTable copy, SwapRecord swap) {

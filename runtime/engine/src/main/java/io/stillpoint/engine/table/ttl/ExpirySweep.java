@@ -38,9 +38,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes a table's expired items in repeated passes over the due part of its {@link ExpiryIndex}.
  *
- * <p>Each pass continues from shortly before the previous one. A client can also write an item that
- * expired long ago, so passes go back the full five years as often as that is cheap. It is not on a
- * backend that must skip the tombstones of earlier entries. Not thread-safe.
+ * <p>Each pass reads the <em>recent</em> expiry times, from shortly before the previous pass until
+ * now. A client can also write an item that expired long ago, so some passes also read the
+ * <em>history</em>: all earlier times, back to DynamoDB's limit of five years. That is slow on a
+ * backend that must skip the tombstones of deleted entries. The longer it takes, the less often the
+ * sweep does it. Not thread-safe.
  */
 final class ExpirySweep {
   private static final Logger LOG = LoggerFactory.getLogger(ExpirySweep.class);
@@ -49,12 +51,10 @@ final class ExpirySweep {
   /** The pause between passes, which grows while they find nothing to delete. */
   private static final Backoff PAUSE = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(10));
 
+  /** How far the recent times of a pass reach back before the start of the previous pass. */
   private static final long OVERLAP_SECONDS = 60;
 
-  /**
-   * After reading the older times, the sweep leaves them out for this many times as long as it
-   * took.
-   */
+  /** A read of the history postpones the next one by this multiple of its duration. */
   private static final int HISTORY_PAUSE_FACTOR = 20;
 
   private static final int MAX_BATCH_ITEMS = 100;
@@ -66,16 +66,26 @@ final class ExpirySweep {
   private final ExpiryTarget target;
   private final TableRef ref;
   private final EngineClock clock;
+
+  /** The ranges that the current pass has yet to read; empty between passes. */
   private final Deque<KeyRange.OfPartition> remaining = new ArrayDeque<>();
+
   private boolean passFailed;
   private volatile Bytes position;
   private volatile String problem = "";
   private final AtomicLong processed = new AtomicLong();
   private int idlePasses;
+
+  /** The epoch second at which the recent times of the next pass begin. */
   private long recentFrom;
+
+  /** Once this has passed, the next pass includes the history. */
   private Countdown historyDue;
 
-  /** The range of older times whose reads postpone {@link #historyDue}, or null. */
+  /**
+   * The times of the history, which are the same in every shard. Reading them postpones {@link
+   * #historyDue}. Null before the first pass, and while the index is being backfilled.
+   */
   private @Nullable SortRange history;
 
   ExpirySweep(
@@ -136,6 +146,7 @@ final class ExpirySweep {
       deletes.run(batch.size(), () -> expire(table.key(), batch, now));
       processed.addAndGet(batch.size());
       advance();
+      // The range may have more entries. Its rest waits behind the other ranges.
       Bytes last = batch.get(batch.size() - 1).key().sort();
       remaining.add(new KeyRange.OfPartition(range.partition(), range.sorts().after(last), false));
     }

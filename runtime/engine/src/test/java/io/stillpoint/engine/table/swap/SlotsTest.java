@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests swaps and backfills on instances that have one slot each. */
 @Tag("SNAP-8")
+@Tag("ci")
 class SlotsTest {
   private final Map<String, TestBackend> instances =
       Map.of(

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * advances the swap. The late action must do no harm.
  */
 @Tag("RT-5")
+@Tag("ci")
 class StalledServerTest {
   private static final List<String> MUSIC = List.of("Music");
 

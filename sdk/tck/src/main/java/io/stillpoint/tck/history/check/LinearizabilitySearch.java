@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * must have taken effect when it returns, so at each return the search applies in-flight actions in
  * every relevant order until it has.
  *
+ * <p>An action is in flight between its invocation and its return, and occupies a numbered slot
+ * meanwhile. An optional action has an unknown outcome. It needs no slot, because it stays
+ * available until the end of the history.
+ *
  * <p>Four rules prune the search without losing a valid order. Actions on unrelated keys are
  * postponed. A read takes effect as soon as it matches. An optional action is used only when needed
  * (see {@link Frontier}). Identical optional actions are used oldest first.
@@ -31,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class LinearizabilitySearch {
   /** Maximum number of actions in flight; each needs one bit of {@link Config#done()}. */
   private static final int SLOTS = 64;
+
+  private static final int NOT_FOUND = -1;
 
   sealed interface Result {}
 
@@ -93,7 +100,10 @@ final class LinearizabilitySearch {
 
   private long reads;
   private final List<Transition> optional = new ArrayList<>();
+
+  /** For each optional action, the index of the last identical one before it, or NOT_FOUND. */
   private final List<Integer> previousDuplicate = new ArrayList<>();
+
   private final Map<List<KeyAccess>, Integer> latestByEffect = new HashMap<>();
   private long steps;
 
@@ -112,7 +122,7 @@ final class LinearizabilitySearch {
           continue;
         }
         int slot = slotOf(null);
-        if (slot < 0) {
+        if (slot == NOT_FOUND) {
           return new Undecided("more than " + SLOTS + " concurrent operations", steps);
         }
         inFlight[slot] = event.transition;
@@ -144,7 +154,9 @@ final class LinearizabilitySearch {
 
   /**
    * Returns the configurations in which the slot's action has taken effect, or null if the step
-   * limit is reached.
+   * limit is reached. Their bit for the slot is cleared, so that the slot can be used again.
+   *
+   * @param visited receives the configurations reached before the action took effect
    */
   private @Nullable Frontier extend(List<Config> configs, int slot, Frontier visited) {
     Frontier next = new Frontier();
@@ -152,59 +164,60 @@ final class LinearizabilitySearch {
     Transition transition = inFlight[slot];
     long related = relatedKeys(transition);
     Deque<Config> open = new ArrayDeque<>();
-    for (Config config : configs) {
-      visit(config, bit, next, visited, open);
-    }
+    Consumer<Config> explore = config -> visit(config, bit, next, visited, open);
+    configs.forEach(explore);
     while (!open.isEmpty()) {
       Config current = open.pop();
       if (steps + visited.comparisons() + next.comparisons() > limit) {
         return null;
       }
+      // The returning action takes effect now, or another write goes first.
       List<Image> after = transition.apply(current.state());
       if (after != null) {
         Config reached = applyMatchingReads(after, current.done(), current.used());
         next.add(new Config(reached.state(), reached.done() & ~bit, reached.used()));
       }
-      for (long remaining = writes & ~bit & ~current.done();
-          remaining != 0;
-          remaining &= remaining - 1) {
-        int i = Long.numberOfTrailingZeros(remaining);
-        Transition other = inFlight[i];
-        if ((other.keys & related) == 0) {
-          continue;
-        }
-        after = other.apply(current.state());
-        if (after != null) {
-          visit(
-              applyMatchingReads(after, current.done() | (1L << i), current.used()),
-              bit,
-              next,
-              visited,
-              open);
-        }
-      }
-      for (int i = 0; i < optional.size(); i++) {
-        int duplicate = previousDuplicate.get(i);
-        if ((optional.get(i).keys & related) == 0) {
-          continue;
-        }
-        if (current.used().testBit(i) || (duplicate >= 0 && !current.used().testBit(duplicate))) {
-          continue;
-        }
-        after = optional.get(i).apply(current.state());
-        // An optional action that changes nothing is never needed.
-        if (after != null && !after.equals(current.state())) {
-          visit(
-              applyMatchingReads(after, current.done(), current.used().setBit(i)),
-              bit,
-              next,
-              visited,
-              open);
-        }
-      }
+      tryInFlightWrites(current, writes & ~bit & ~current.done(), related, explore);
+      tryOptionalActions(current, related, explore);
     }
     steps += visited.comparisons() + next.comparisons();
     return next;
+  }
+
+  /** Explores the result of each write in the given slots that touches a related key. */
+  private void tryInFlightWrites(
+      Config current, long slots, long related, Consumer<Config> explore) {
+    // Each step clears the lowest bit that is set.
+    for (long remaining = slots; remaining != 0; remaining &= remaining - 1) {
+      int i = Long.numberOfTrailingZeros(remaining);
+      if ((inFlight[i].keys & related) == 0) {
+        continue;
+      }
+      List<Image> after = inFlight[i].apply(current.state());
+      if (after != null) {
+        explore.accept(applyMatchingReads(after, current.done() | (1L << i), current.used()));
+      }
+    }
+  }
+
+  /** Explores the result of each available optional action that touches a related key. */
+  private void tryOptionalActions(Config current, long related, Consumer<Config> explore) {
+    for (int i = 0; i < optional.size(); i++) {
+      if ((optional.get(i).keys & related) == 0 || !isAvailable(i, current.used())) {
+        continue;
+      }
+      List<Image> after = optional.get(i).apply(current.state());
+      // An optional action that changes nothing is never needed.
+      if (after != null && !after.equals(current.state())) {
+        explore.accept(applyMatchingReads(after, current.done(), current.used().setBit(i)));
+      }
+    }
+  }
+
+  /** Returns whether an optional action is the oldest unused one of those identical to it. */
+  private boolean isAvailable(int index, BigInteger used) {
+    int duplicate = previousDuplicate.get(index);
+    return !used.testBit(index) && (duplicate == NOT_FOUND || used.testBit(duplicate));
   }
 
   /**
@@ -229,6 +242,10 @@ final class LinearizabilitySearch {
     return (related & transition.keys) == 0 ? related : related | transition.keys;
   }
 
+  /**
+   * Adds a configuration to {@code next} if the returning action, whose slot is {@code bit}, has
+   * taken effect in it. Otherwise queues it in {@code open}, unless a visited one dominates it.
+   */
   private static void visit(
       Config config, long bit, Frontier next, Frontier visited, Deque<Config> open) {
     if ((config.done() & bit) != 0) {
@@ -250,18 +267,19 @@ final class LinearizabilitySearch {
     return new Config(state, settled, used);
   }
 
+  /** Returns the slot that holds the transition. Null finds a free slot. */
   private int slotOf(@Nullable Transition transition) {
     for (int i = 0; i < SLOTS; i++) {
       if (inFlight[i] == transition) {
         return i;
       }
     }
-    return -1;
+    return NOT_FOUND;
   }
 
   private void addOptional(Transition transition) {
     Integer duplicate = latestByEffect.put(transition.action.parts(), optional.size());
-    previousDuplicate.add(duplicate == null ? -1 : duplicate);
+    previousDuplicate.add(duplicate == null ? NOT_FOUND : duplicate);
     optional.add(transition);
   }
 

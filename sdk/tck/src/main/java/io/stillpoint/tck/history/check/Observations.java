@@ -22,8 +22,17 @@ final class Observations {
 
   private static final class KeyObservations {
     final List<Observation> observed = new ArrayList<>();
+
+    /** The equality conditions of writes that may have taken effect. */
     final List<Condition.Equal> equalities = new ArrayList<>();
+
+    /** The attributes that any update changes. Their values do not tell which put came before. */
     final Set<String> updated = new HashSet<>();
+
+    /**
+     * Whether an outcome depends on an item that the client did not receive: a condition failed
+     * without reporting the item, or a write required only that it exists. Any put may explain it.
+     */
     boolean hasIndirectObservation;
   }
 
@@ -66,6 +75,10 @@ final class Observations {
     return action.parts().stream().allMatch(this::isUnobserved);
   }
 
+  /**
+   * Returns whether the access is a put that explains neither a condition that held nor an image
+   * that a client received. Returns false when in doubt, which only makes the search longer.
+   */
   private boolean isUnobserved(KeyAccess part) {
     KeyObservations key = Lookups.require(keys, part.key());
     if (key.hasIndirectObservation
@@ -86,8 +99,10 @@ final class Observations {
     return true;
   }
 
+  /** Returns whether the put, followed by any updates, may have produced the observed image. */
   private static boolean mayDeriveFrom(Image put, Observation observed, Set<String> updated) {
     for (String required : observed.view.required()) {
+      // An update may have moved the item into or out of the index.
       if (updated.contains(required)) {
         return true;
       }

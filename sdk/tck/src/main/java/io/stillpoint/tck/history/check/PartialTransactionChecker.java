@@ -14,7 +14,8 @@ import java.util.Map;
  * transactional read that sees a transaction's value at one key and a provably older value at
  * another.
  *
- * <p>The check has no false positives, but a concurrent write to the second key can hide a
+ * <p>The check identifies a transaction by the item that it put, so every put must write a unique
+ * item. It then has no false positives, but a concurrent write to the second key can hide a
  * violation.
  */
 final class PartialTransactionChecker {
@@ -24,47 +25,51 @@ final class PartialTransactionChecker {
 
   static List<Finding> check(KeySet keySet) {
     Map<Key, List<AtomicAction>> writers = new HashMap<>();
-    Map<Put, AtomicAction> puts = new HashMap<>();
+    Map<Put, AtomicAction> transactionsByPut = new HashMap<>();
     for (AtomicAction action : keySet.actions()) {
       for (KeyAccess part : action.parts()) {
         if (part instanceof KeyAccess.AppliedWrite written && !part.isReadOnly()) {
           writers.computeIfAbsent(part.key(), k -> new ArrayList<>()).add(action);
           if (action.parts().size() > 1 && written.write().mutation() instanceof Mutation.Put put) {
-            puts.put(new Put(part.key(), put.image()), action);
+            transactionsByPut.put(new Put(part.key(), put.image()), action);
           }
         }
       }
     }
     List<Finding> findings = new ArrayList<>();
     for (AtomicAction action : keySet.actions()) {
-      Map<Key, KeyAccess.ItemRead> snapshot = new HashMap<>();
+      Map<Key, KeyAccess.ItemRead> readsByKey = new HashMap<>();
       for (KeyAccess part : action.parts()) {
         if (part instanceof KeyAccess.ItemRead seen) {
-          snapshot.put(part.key(), seen);
+          readsByKey.put(part.key(), seen);
         }
       }
-      if (snapshot.size() < 2) {
+      if (readsByKey.size() < 2) {
         continue;
       }
-      for (KeyAccess.ItemRead seen : snapshot.values()) {
-        AtomicAction transaction = puts.get(new Put(seen.key(), seen.image()));
+      for (KeyAccess.ItemRead seen : readsByKey.values()) {
+        AtomicAction transaction = transactionsByPut.get(new Put(seen.key(), seen.image()));
         if (transaction != null) {
-          checkOtherKeys(action, seen, transaction, snapshot, writers, findings);
+          checkOtherKeys(action, seen, transaction, readsByKey, writers, findings);
         }
       }
     }
     return findings;
   }
 
+  /**
+   * Checks the other keys of a transaction, after a transactional read saw one of its puts. At
+   * each, the read must have seen the transaction's write or a later one.
+   */
   private static void checkOtherKeys(
       AtomicAction snapshot,
       KeyAccess.ItemRead observed,
       AtomicAction transaction,
-      Map<Key, KeyAccess.ItemRead> all,
+      Map<Key, KeyAccess.ItemRead> readsByKey,
       Map<Key, List<AtomicAction>> writers,
       List<Finding> findings) {
     for (KeyAccess part : transaction.parts()) {
-      KeyAccess.ItemRead other = all.get(part.key());
+      KeyAccess.ItemRead other = readsByKey.get(part.key());
       if (other == null || part.isReadOnly() || part.key().equals(observed.key())) {
         continue;
       }
@@ -93,6 +98,10 @@ final class PartialTransactionChecker {
     }
   }
 
+  /**
+   * Returns whether the writer may have produced the item that the read saw at the other key, no
+   * earlier than the transaction and before the read returned.
+   */
   private static boolean explains(
       AtomicAction writer,
       KeyAccess.ItemRead other,
@@ -108,6 +117,8 @@ final class PartialTransactionChecker {
     for (KeyAccess part : writer.parts()) {
       if (part.key().equals(other.key()) && part instanceof KeyAccess.AppliedWrite written) {
         Mutation mutation = written.write().mutation();
+        // An update's result depends on the item before it, so it may explain anything. A put or
+        // delete gives the same result whatever was there.
         if (mutation instanceof Mutation.Update) {
           return true;
         }

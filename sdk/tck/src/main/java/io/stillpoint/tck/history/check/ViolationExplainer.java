@@ -105,6 +105,11 @@ final class ViolationExplainer {
         + written.returned();
   }
 
+  /**
+   * Returns a clause that says why the observed item is impossible: it was never written, its put
+   * was rejected or came later, or it was stale. Returns "" if no such cause is evident. Adds the
+   * operations involved to the evidence.
+   */
   private String describeCause(AtomicAction failing, KeyAccess part, Set<Entry> evidence) {
     Image observed = part.observed();
     if (observed == null) {
@@ -112,10 +117,10 @@ final class ViolationExplainer {
     }
     View view = part instanceof KeyAccess.ItemRead seen ? seen.view() : View.TABLE;
     List<Entry> writers = new ArrayList<>();
-    boolean computed = false;
+    boolean updated = false;
     for (Entry entry : history) {
       for (Write write : writesAt(entry.operation(), part.key())) {
-        computed |= write.mutation() instanceof Mutation.Update;
+        updated |= write.mutation() instanceof Mutation.Update;
         if (!entry.equals(failing.entry())
             && observed.exists()
             && write.mutation() instanceof Mutation.Put put
@@ -125,7 +130,8 @@ final class ViolationExplainer {
       }
     }
     if (observed.exists() && writers.isEmpty()) {
-      return computed ? "" : ", which no client ever wrote";
+      // No put wrote this item, but an update may have produced it.
+      return updated ? "" : ", which no client ever wrote";
     }
     evidence.addAll(writers);
     if (writers.size() == 1) {
@@ -138,6 +144,7 @@ final class ViolationExplainer {
         return ", which " + writer.name() + " wrote only later";
       }
       if (writer.outcome() instanceof Outcome.Unknown) {
+        // The put may have taken effect at any later time, so no other write proves it stale.
         return "";
       }
     }
@@ -174,10 +181,12 @@ final class ViolationExplainer {
   }
 
   private static List<Write> writesAt(Operation operation, Key key) {
-    List<Write> writes =
-        operation instanceof Write write
-            ? List.of(write)
-            : operation instanceof Transaction transaction ? transaction.writes() : List.of();
+    List<Write> writes = List.of();
+    if (operation instanceof Write write) {
+      writes = List.of(write);
+    } else if (operation instanceof Transaction transaction) {
+      writes = transaction.writes();
+    }
     return writes.stream()
         .filter(w -> w.key().equals(key) && !(w.mutation() instanceof Mutation.Check))
         .toList();
