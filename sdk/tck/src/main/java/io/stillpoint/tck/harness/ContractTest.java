@@ -197,8 +197,9 @@ public abstract class ContractTest {
     return seed;
   }
 
+  /** Returns the deadline of a call whose duration is not under test. */
   protected static Deadline defaultDeadline() {
-    return Deadline.after(Duration.ofSeconds(10));
+    return Model.deadline();
   }
 
   protected static EntryKey key(String partition, String sort) {

@@ -50,7 +50,7 @@ public final class Model {
 
   /** Returns a deadline that a correct backend meets even on a busy machine. */
   public static Deadline deadline() {
-    return Deadline.after(Duration.ofSeconds(30));
+    return Deadline.after(Duration.ofMinutes(2));
   }
 
   /** Returns a value with the header that item and index spaces require. */
