@@ -23,10 +23,14 @@ import java.util.TreeMap;
 /**
  * Applies and publishes committed batches, and releases the locks of aborted ones. Any number of
  * servers may do so at once. Thread-safe.
+ *
+ * <p>Each locked row stores an {@link Intent}: its pending change, and the writes that derive from
+ * it, such as index entries. Publishing a row makes its change visible and unlocks it.
  */
 record Finisher(Database database, TablePool pool) {
   private static final Cql READ_INTENT =
       Cql.plain("read intent", "SELECT " + StoredRow.COLUMNS + ", intent FROM %s" + RowKey.WHERE);
+  private static final int INTENT_COLUMN = StoredRow.NEXT_COLUMN;
 
   /**
    * Finishes a committed batch. No row is published before all derived writes are applied.
@@ -68,7 +72,7 @@ record Finisher(Database database, TablePool pool) {
       Row row = replies.next().one();
       StoredRow stored = StoredRow.of(key, row);
       if (batch.encode().equals(stored.lock())) {
-        intents.add(Intent.decode(key, Cql.requiredBlob(row, StoredRow.NEXT_COLUMN)));
+        intents.add(Intent.decode(key, Cql.requiredBlob(row, INTENT_COLUMN)));
         locked.put(key, stored);
       }
     }
@@ -77,12 +81,14 @@ record Finisher(Database database, TablePool pool) {
 
   /** Releases the locks of a batch that can no longer commit. The rows must be sorted. */
   void release(BatchId batch, List<RowKey> rows, Deadline deadline) {
+    // A check changes nothing, so publishing it only unlocks the row.
     publish(batch, rows.stream().map(Intent::check).toList(), deadline);
   }
 
   /**
-   * Writes each partition atomically, so that an entry that moves within an index partition is seen
-   * exactly once.
+   * Applies the derived writes in phases: queues first, because a swap that sees a changed index
+   * entry must also find its dirty key. Each partition is written atomically, so that an entry that
+   * moves within an index partition is seen exactly once.
    */
   private void apply(List<Intent> intents, Map<RowKey, StoredRow> locked, Deadline deadline) {
     Map<Long, Map<Partition, List<Request>>> phases = new TreeMap<>();
@@ -100,22 +106,25 @@ record Finisher(Database database, TablePool pool) {
     }
   }
 
+  /** Publishes the rows of each partition with one request, which requires all to be locked. */
   private void publish(BatchId batch, List<Intent> intents, Deadline deadline) {
     List<LockSet> lockSets = LockSet.of(batch, intents);
-    for (LockSet refused :
+    List<LockSet> refused =
         database.retrying(
-            deadline,
-            () -> LockSet.execute(database, lockSets, LockSet::publishRequest, deadline))) {
-      if (refused.intents().size() > 1) {
-        // Another caller may have unlocked only some rows of the lock set.
-        Map<RowKey, StoredRow> rows = StoredRow.readAll(database, refused.rows(), true, deadline);
-        publish(
-            batch,
-            refused.intents().stream()
-                .filter(intent -> refused.lock().equals(Lookups.require(rows, intent.row()).lock()))
-                .toList(),
-            deadline);
+            deadline, () -> LockSet.execute(database, lockSets, LockSet::publishRequest, deadline));
+    for (LockSet lockSet : refused) {
+      // Another caller has published a single row already, but may have done only some of several.
+      if (lockSet.intents().size() > 1) {
+        publish(batch, stillLocked(lockSet, deadline), deadline);
       }
     }
+  }
+
+  private List<Intent> stillLocked(LockSet lockSet, Deadline deadline) {
+    Map<RowKey, StoredRow> rows =
+        StoredRow.readAll(database, lockSet.rows(), /* consistent= */ true, deadline);
+    return lockSet.intents().stream()
+        .filter(intent -> lockSet.lock().equals(Lookups.require(rows, intent.row()).lock()))
+        .toList();
   }
 }

@@ -72,11 +72,11 @@ record SocketLocation(Path socket, @Nullable Path pointerFile) {
     if (socket.endsWith(SOCKET_NAME)
         && folder != null
         && String.valueOf(folder.getFileName()).startsWith("stillpoint-")) {
-      Files.deleteIfExists(socket);
       try {
+        Files.deleteIfExists(socket);
         Files.deleteIfExists(folder);
       } catch (IOException e) {
-        // Leave the directory if it contains other files.
+        // Leave the directory if it contains other files, or now belongs to another user.
       }
     }
     Files.delete(pointerFile);

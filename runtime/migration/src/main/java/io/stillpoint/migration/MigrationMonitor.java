@@ -32,40 +32,44 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
     this.migrations = migrations;
   }
 
-  private Stream<Summary> open() {
+  private Stream<Summary> unfinished() {
     return migrations.list().stream().filter(migration -> migration.state() != State.FINISHED);
   }
 
   @Override
   public List<Metric> metrics() {
-    return open().flatMap(MigrationMonitor::metrics).toList();
+    return unfinished().flatMap(MigrationMonitor::metrics).toList();
   }
 
-  private static Stream<Metric> metrics(Summary of) {
-    double lag = of.lag().toMillis() / 1e3;
-    double scanned = (double) of.progress().done();
-    int stopped = of.state() == State.STOPPED ? 1 : 0;
+  private static Stream<Metric> metrics(Summary migration) {
+    if (migration.state() == State.UNAVAILABLE) {
+      return Stream.empty();
+    }
+    double lag = migration.lag().toMillis() / 1e3;
+    double scanned = (double) migration.progress().done();
+    int stopped = migration.state() == State.STOPPED ? 1 : 0;
     return Stream.of(
-            metric(of, "lag_seconds", "Age of the oldest change that the copy may lack", lag),
-            metric(of, "items_scanned", "Items of the latest copy or comparison", scanned),
-            metric(of, "stopped", "Whether a gap has stopped the migration", stopped))
-        .filter(metric -> of.state() != State.UNAVAILABLE);
+        metric(migration, "lag_seconds", "Age of the oldest change that the copy may lack", lag),
+        metric(migration, "items_scanned", "Items of the latest copy or comparison", scanned),
+        metric(migration, "stopped", "Whether a gap has stopped the migration", stopped));
   }
 
-  private static Metric metric(Summary of, String name, String description, double value) {
-    return Metric.ofTable("migration_" + name, description, of.account(), of.table(), value);
+  private static Metric metric(Summary migration, String name, String description, double value) {
+    return Metric.ofTable(
+        "migration_" + name, description, migration.account(), migration.table(), value);
   }
 
   @Override
   public Result execute() {
     try {
-      List<Summary> behind = open().filter(MigrationMonitor::isBehind).toList();
-      List<Summary> warnings = behind.stream().filter(MigrationMonitor::needsAttention).toList();
+      List<Summary> noteworthy = unfinished().filter(MigrationMonitor::isNoteworthy).toList();
+      List<Summary> warnings =
+          noteworthy.stream().filter(MigrationMonitor::needsAttention).toList();
       if (!warnings.isEmpty()) {
         return new Result(Result.Status.WARN, describe(warnings));
       }
       return new Result(
-          Result.Status.OK, behind.isEmpty() ? "No migration is behind" : describe(behind));
+          Result.Status.OK, noteworthy.isEmpty() ? "No migration is behind" : describe(noteworthy));
     } catch (AdminException e) {
       return new Result(Result.Status.WARN, "Cannot read the migrations: " + e.getMessage());
     }
@@ -75,26 +79,30 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
     return migrations.stream().map(MigrationMonitor::describe).collect(Collectors.joining(" "));
   }
 
-  private static String describe(Summary of) {
+  private static String describe(Summary migration) {
     return "The migration of '%s' is %s, %d s behind. %s"
-        .formatted(of.table(), of.state(), of.lag().toSeconds(), of.problem())
+        .formatted(
+            migration.table(), migration.state(), migration.lag().toSeconds(), migration.problem())
         .strip();
   }
 
-  private static boolean isBehind(Summary migration) {
+  private static boolean isNoteworthy(Summary migration) {
     return migration.state() != State.FOLLOWING
         || !migration.problem().isEmpty()
         || migration.lag().compareTo(USUAL_LAG) > 0;
   }
 
-  /** A copy that has yet to catch up is behind by nature. Any can ride out a brief failure. */
+  /** Returns whether to warn. A failure that has not yet made the copy late is no reason. */
   private static boolean needsAttention(Summary migration) {
     boolean failing = migration.problemCode() == Problem.Code.FAILURE;
     boolean late = migration.lag().compareTo(MAX_LAG) > 0;
+    boolean hasCaughtUpBefore = migration.compared().isPresent();
     return switch (migration.state()) {
+      // These make no progress. UNSIGNED means that this server does not trust the stored source.
       case STOPPED, UNAVAILABLE, UNSIGNED -> true;
       case FOLLOWING, FINISHING -> late;
-      case COMPARING -> late && (failing || migration.compared().isPresent());
+      // Until it has first caught up, a copy's lag is its age, so being late alone means nothing.
+      case COMPARING -> late && (failing || hasCaughtUpBefore);
       case COPYING, CATCHING_UP -> late && failing;
       case FINISHED -> false;
     };

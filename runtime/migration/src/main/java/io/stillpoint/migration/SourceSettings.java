@@ -26,15 +26,18 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the source's settings to a definition, and names those that it has to leave out. */
 final class SourceSettings {
   private static final String READ_TTL = "DescribeTimeToLive";
   private static final String READ_TAGS = "ListTagsOfResource";
+
+  private static final Set<String> INDEX_LISTS =
+      Set.of("LocalSecondaryIndexes", "GlobalSecondaryIndexes", "VectorIndexes");
 
   /** What DynamoDB keeps unless a period is set. */
   private static final int DEFAULT_RECOVERY_DAYS = 35;
@@ -55,8 +58,7 @@ final class SourceSettings {
       SourceTable source, TableOperations tables, String account, String name, Instant now) {
     this.source = source;
     description = source.describe();
-    Map<String, Json> members = new LinkedHashMap<>(description.object().members());
-    members.entrySet().removeIf(this::leavesOut);
+    Map<String, Json> members = supportedMembers();
     members.put("Tags", readTags());
     TableDefinition table;
     try {
@@ -67,6 +69,7 @@ final class SourceSettings {
       table = define(tables, members, account, name, now);
       notes.add("Encryption is not carried over. " + e.getMessage());
     }
+    // TTL keeps its expiry times in a space of their own, so the next free space is the one after.
     int expirySpace = table.nextSpace();
     definition =
         table
@@ -79,24 +82,37 @@ final class SourceSettings {
   /** Turns the members of a description into a definition, by the rules of CreateTable. */
   private static TableDefinition define(
       TableOperations tables, Map<String, Json> members, String account, String name, Instant now) {
+    // A restore does the same with a backup's description, so its request class does the work.
     RestoreTarget target =
         RestoreTarget.from(new Json.Obj(Map.of("TargetTableName", new Json.Str(name))));
     CreateTable request = target.toCreateTable(TableSchema.ofDefinition(new Json.Obj(members)));
     return tables.withStreamAndTags(tables.define(account, request, now), request);
   }
 
-  /** Notes a member of the description that no table can have. Indexes are never left out. */
-  private boolean leavesOut(Map.Entry<String, Json> member) {
-    try {
-      if (!member.getKey().matches("(LocalSecondary|GlobalSecondary|Vector)Indexes")) {
-        TableSchema.ofDefinition(new Json.Obj(Map.ofEntries(member)));
-      }
-      return false;
-    } catch (IllegalArgumentException e) {
-      if (!member.getValue().equals(new Json.Arr(List.of()))) {
+  /**
+   * Returns the members of the description that a table here can have, and notes the others.
+   * Indexes are never left out: an unsupported one must refuse the migration.
+   */
+  private Map<String, Json> supportedMembers() {
+    Map<String, Json> supported = new LinkedHashMap<>();
+    for (Map.Entry<String, Json> member : description.object().members().entrySet()) {
+      boolean emptyList = member.getValue().equals(new Json.Arr(List.of()));
+      if (INDEX_LISTS.contains(member.getKey()) || isSupported(member)) {
+        supported.put(member.getKey(), member.getValue());
+      } else if (!emptyList) {
         notes.add(member.getKey() + " is not carried over.");
       }
+    }
+    return supported;
+  }
+
+  /** Asks the schema's parser, which rejects the members that it does not know. */
+  private static boolean isSupported(Map.Entry<String, Json> member) {
+    try {
+      TableSchema.ofDefinition(new Json.Obj(Map.ofEntries(member)));
       return true;
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 
@@ -165,9 +181,14 @@ final class SourceSettings {
     } catch (SourceException e) {
       if (e.is(SourceException.NO_ANSWER)) {
         throw e;
-      } else if (Stream.of("UnknownOperation", "PolicyNotFound", "Validation")
-          .noneMatch(type -> e.is(type + "Exception"))) {
-        failed.add(operation);
+      }
+      failed.add(operation);
+      // Emulators refuse an operation that they lack with the first or the last of these.
+      boolean absent =
+          e.is("UnknownOperationException")
+              || e.is("PolicyNotFoundException")
+              || e.is("ValidationException");
+      if (!absent) {
         notes.add("A setting cannot be read and is not carried over. " + e.getMessage());
       }
       return new JsonFields(new Json.Obj(Map.of()));
@@ -176,9 +197,7 @@ final class SourceSettings {
 
   /** Returns the read-only copy. Its loads bypass the change log, so it cannot have one yet. */
   TableDefinition toCopy() {
-    return definition
-        .withSettings(
-            definition.billingMode(), definition.throughput(), definition.tableClass(), false)
+    return withCapacityOfSource(definition)
         .with(ChangeLogSettings.SETTING, null)
         .with(TableMigration.SETTING, source.migration());
   }
@@ -188,30 +207,41 @@ final class SourceSettings {
    * keeps its TTL and tags if the source's cannot be read.
    */
   TableDefinition toWritable(TableDefinition copy, Instant now) {
-    for (IndexDefinition index : definition.indexes()) {
-      if (copy.index(index.name())
-          .filter(
-              own -> own.key().equals(index.key()) && own.projection().equals(index.projection()))
-          .isEmpty()) {
-        notes.add(
-            "The source's index "
-                + index.name()
-                + " is newer than the copy. Create it with UpdateTable.");
-      }
-    }
-    TableDefinition table =
-        copy.withSettings(
-            definition.billingMode(), definition.throughput(), definition.tableClass(), false);
-    if (!failed.contains(READ_TTL)
-        && !copy.setting(TimeToLive.SETTING)
-            .map(TimeToLive::attribute)
-            .equals(definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute))) {
+    noteChangedIndexes(copy);
+    TableDefinition table = withCapacityOfSource(copy);
+    if (!failed.contains(READ_TTL) && !ttlAttribute(copy).equals(ttlAttribute(definition))) {
       notes.add("TTL is disabled, because the source's setting has changed. Use UpdateTimeToLive.");
       table = table.with(TimeToLive.SETTING, null);
     }
-    TableDefinition tagged = failed.contains(READ_TAGS) ? copy : definition;
-    return RecoveredTable.withSettings(table, definition, now)
-        .with(TableTags.SETTING, tagged.setting(TableTags.SETTING).orElse(null))
+    // Adds the stream, recovery and deletion protection, which a read-only copy lacks.
+    table = RecoveredTable.withSettings(table, definition, now);
+    TableDefinition ownerOfTags = failed.contains(READ_TAGS) ? copy : definition;
+    return table
+        .with(TableTags.SETTING, ownerOfTags.setting(TableTags.SETTING).orElse(null))
         .with(TableMigration.SETTING, null);
+  }
+
+  private void noteChangedIndexes(TableDefinition copy) {
+    for (IndexDefinition index : definition.indexes()) {
+      IndexDefinition own = copy.index(index.name()).orElse(null);
+      String subject = "The source's index " + index.name();
+      if (own == null) {
+        notes.add(subject + " is newer than the copy. Create it with UpdateTable.");
+      } else if (!own.key().equals(index.key()) || !own.projection().equals(index.projection())) {
+        notes.add(subject + " differs from the copy's. Delete and create it with UpdateTable.");
+      }
+    }
+  }
+
+  private TableDefinition withCapacityOfSource(TableDefinition table) {
+    return table.withSettings(
+        definition.billingMode(),
+        definition.throughput(),
+        definition.tableClass(),
+        /* newDeletionProtection= */ false);
+  }
+
+  private static Optional<String> ttlAttribute(TableDefinition table) {
+    return table.setting(TimeToLive.SETTING).map(TimeToLive::attribute);
   }
 }

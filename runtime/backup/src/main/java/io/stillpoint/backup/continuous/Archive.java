@@ -29,14 +29,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manifest of one uninterrupted history of a table.
+ * The manifest of one uninterrupted history of a table, for point-in-time recovery. It consists of
+ * cycles: each is a full copy of the table, called its base, and the changes that follow it.
  *
  * @param id the start time in epoch milliseconds and a random suffix
  * @param version increases with each update
  * @param table DELETING once the archive is {@linkplain #isFinal final}
  * @param latest the cycles hold every write before this time, and no such write can still commit
  * @param cycles at least one, oldest first; stored under the name "generations"
- * @param position that of the latest time; null if an earlier Stillpoint wrote the manifest
+ * @param position ranks the latest time among the table's backups and archives; null if an earlier
+ *     Stillpoint wrote the manifest
  * @param clockFaults the periods whose times do not tell what the table held
  */
 record Archive(
@@ -76,7 +78,7 @@ record Archive(
     return new Archive(
         now.toEpochMilli() + "-" + UUID.randomUUID(),
         0,
-        open(table),
+        withoutFinalMarker(table),
         now,
         List.of(Cycle.start(now)),
         position,
@@ -98,7 +100,7 @@ record Archive(
   }
 
   /** Returns a definition without the status DELETING, which would mark an archive as final. */
-  static TableDefinition open(TableDefinition table) {
+  static TableDefinition withoutFinalMarker(TableDefinition table) {
     return table.status() == TableStatus.DELETING
         ? table.withStatus(TableStatus.ACTIVE, null)
         : table;
@@ -127,6 +129,7 @@ record Archive(
 
   /** Returns empty until the first base is usable, and after the whole archive has expired. */
   Optional<RecoveryWindow> window(Instant now) {
+    // A base that is still being copied is ready at Instant.MAX, which leaves the window empty.
     Instant earliest = Collections.max(List.of(cycles.get(0).ready(), periodStart(now)));
     return earliest.isAfter(latest)
         ? Optional.empty()
@@ -140,7 +143,8 @@ record Archive(
             .truncatedTo(ChronoUnit.MILLIS);
     if (isFinal() && start.isAfter(latest)) {
       // The deleted table's system backup needs the latest time, and may outlive the period.
-      return Collections.max(List.of(latest, now.minus(BackupInfo.SYSTEM_RETENTION)));
+      Instant oldestSystemBackup = now.minus(BackupInfo.SYSTEM_RETENTION);
+      return latest.isAfter(oldestSystemBackup) ? latest : oldestSystemBackup;
     }
     return start;
   }
@@ -157,7 +161,11 @@ record Archive(
 
   /** Returns the index of the newest cycle whose base serves a time, or -1. */
   int cycleAt(Instant time) {
-    return (int) cycles.stream().takeWhile(each -> !each.ready().isAfter(time)).count() - 1;
+    int index = -1;
+    while (index + 1 < cycles.size() && !cycles.get(index + 1).ready().isAfter(time)) {
+      index++;
+    }
+    return index;
   }
 
   void publish(BackupStore store) {

@@ -113,7 +113,7 @@ final class ArchivePass {
         new Archive(
             archive.id(),
             archive.version() + 1,
-            isFinal ? table : Archive.open(table),
+            isFinal ? table : Archive.withoutFinalMarker(table),
             toMillis(latest),
             cycles,
             requireNonNull(archive.position()).withSequence(WriteTimes.of(toMillis(latest))),

@@ -52,7 +52,8 @@ public final class IdentityGuard implements ChangeGuard {
   @Override
   public void stamp(String instance) {
     try {
-      // A review compares the database with its registered history, and writes the next stamp.
+      // Writes a new marker to the database and notes it in the metadata store. A copy that was
+      // made earlier lacks the marker, and so cannot pass for the database.
       registry.timelines().review(instance, Deadline.after(TIMEOUT));
     } catch (ServiceException | StorageException e) {
       LOG.debug("Cannot stamp the instance '{}': {}", instance, e.getMessage());
@@ -69,6 +70,7 @@ public final class IdentityGuard implements ChangeGuard {
     return registry.identities().isUsed(instance);
   }
 
+  /** Returns why the instance cannot take over the metadata store now, or empty if it can. */
   @Override
   public Optional<String> homeProblem(String instance) {
     return registry.identities().homeChangeProblem(instance);

@@ -34,6 +34,7 @@ public final class TableRange implements Range<TableRange.Position> {
 
   @Override
   public Overlap overlap() {
+    // A scan returns no key twice, so the pipeline may write two batches at once.
     return Overlap.WRITES;
   }
 
@@ -42,9 +43,10 @@ public final class TableRange implements Range<TableRange.Position> {
     if (position.complete()) {
       return null;
     }
+    // The cursor counts the spaces that have been scanned completely.
     int space = spaces.get(position.cursor().scan());
     Page page = source.sizedPage(space, position.cursor().from(), limit);
-    SpaceSize items = SpaceSize.of(space == Spaces.ITEMS ? page.entries() : List.of());
+    SpaceSize items = space == Spaces.ITEMS ? SpaceSize.of(page.entries()) : new SpaceSize(0, 0);
     Cursor next = position.cursor().after(page);
     position =
         new Position(
