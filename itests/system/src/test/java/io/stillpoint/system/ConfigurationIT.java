@@ -65,7 +65,7 @@ class ConfigurationIT {
         List.of("home=pg", "place.OnOther=other", "place.OnFile=file", "place.OnMemory=memory"));
     config.put(HTTP, List.of("maxConnections=500"));
     config.put(ADMIN, List.of("port=0"));
-    config.put(BACKUP, List.of("rate=0"));
+    config.put(BACKUP, List.of("rate=0", "store=elsewhere"));
     server = FelixServer.start(data, "pg", config);
     List.of("other", "file", "memory").forEach(server::awaitServing);
     client = SharedServer.client(server.endpoint());
@@ -159,6 +159,15 @@ class ConfigurationIT {
     files.awaitProblem(FILE, "holds tables");
     files.awaitProblem(SERVER, "names the home instance");
     files.awaitProblem(OTHER, "instance has changed");
+  }
+
+  @Test
+  void keepsBackupStoreWhoseFileIsEmptiedOrDeleted() throws Exception {
+    files.truncate(BACKUP);
+    files.awaitProblem(BACKUP, "is empty", "sets the backup store");
+
+    files.delete(BACKUP);
+    files.awaitProblem(BACKUP, "deleted or renamed", "sets the backup store");
   }
 
   @Test

@@ -25,6 +25,10 @@ final class EditedFiles {
     Files.writeString(file, Files.readString(file) + lines + "\n");
   }
 
+  void truncate(String name) throws IOException {
+    Files.writeString(remember(name), "");
+  }
+
   void delete(String name) throws IOException {
     Files.delete(remember(name));
   }

@@ -62,7 +62,8 @@ public record ConfigurationFile(String name, Map<String, String> values) {
    * Reads a file in ISO 8859-1, and substitutes its variables.
    *
    * @param properties returns a framework property, or null if it is unset
-   * @throws IOException if the file is missing, unreadable or malformed
+   * @throws IOException if the file is missing, unreadable or malformed, or needs an environment
+   *     variable that is not set
    */
   public static ConfigurationFile read(Path file, UnaryOperator<String> properties)
       throws IOException {
@@ -109,7 +110,14 @@ public record ConfigurationFile(String name, Map<String, String> values) {
         return text.strip();
       }
       String name = variable.group(1);
-      String found = name.isEmpty() ? "" : Objects.toString(lookup.apply(name), "");
+      String defined = name.isEmpty() ? "" : lookup.apply(name);
+      if (defined == null && name.startsWith("env:") && variable.group(2) == null) {
+        // An empty value would select the default, such as no TLS or another backup store.
+        throw new IllegalArgumentException(
+            "%s uses ${%s}, which is not set. If it is optional, write ${%<s:-}."
+                .formatted(key, name));
+      }
+      String found = Objects.toString(defined, "");
       boolean useOperand = (found.isEmpty() ? "-" : "+").equals(variable.group(2));
       text =
           variable.replaceFirst(Matcher.quoteReplacement(useOperand ? variable.group(3) : found));

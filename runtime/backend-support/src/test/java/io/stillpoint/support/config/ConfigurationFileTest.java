@@ -1,6 +1,7 @@
 package io.stillpoint.support.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,14 @@ class ConfigurationFileTest {
     assertEquals(Map.of("instance", "one", "path", "/srv/one.db"), file.values());
     assertEquals("a.b", file.pid());
     assertEquals("c-d.e", file.label());
+  }
+
+  @Test
+  void refusesAnUnsetEnvironmentVariableUnlessItIsOptional() throws IOException {
+    assertEquals(
+        "store uses ${env:NOT_SET}, which is not set. If it is optional, write ${env:NOT_SET:-}.",
+        assertThrows(IOException.class, () -> read("a.cfg", "store=${env:NOT_SET}")).getMessage());
+    assertEquals(Map.of("store", ""), read("a.cfg", "store=${env:NOT_SET:-}").values());
   }
 
   @Test

@@ -50,8 +50,9 @@ import org.slf4j.LoggerFactory;
 public final class ConfigurationWatcher implements ConfigurationFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatcher.class);
   private static final long POLL_INTERVAL_MILLIS = 250;
+  private static final String BACKUP_PID = "io.stillpoint.backup";
   private static final List<String> SINGLE_PIDS =
-      List.of(ServerKeys.PID, "io.stillpoint.http", "io.stillpoint.admin", "io.stillpoint.backup");
+      List.of(ServerKeys.PID, "io.stillpoint.http", "io.stillpoint.admin", BACKUP_PID);
 
   /**
    * One reading of a file. Saving a file unchanged yields another, and so retries a failed update.
@@ -268,6 +269,8 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     ConfigurationFile old = running == null ? null : running.file();
     if (file.pid().equals(ServerKeys.PID)) {
       problem = serverProblem(file, old == null ? Map.of() : old.values());
+    } else if (old != null && file.pid().equals(BACKUP_PID) && file.values().isEmpty()) {
+      problem = removalProblem(old).map(why -> "The file is empty, but " + why);
     } else if (old != null && !old.instance().equals(file.instance())) {
       problem = removalProblem(old).map(why -> "The key instance has changed, but " + why);
     } else if (old != null && guard.holdsData(old.instance())) {
@@ -304,6 +307,15 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       return guard
           .homeProblem(ServerKeys.HOME.defaultValue())
           .map(why -> "it names the home instance.");
+    }
+    if (file.pid().equals(BACKUP_PID)) {
+      // Without the file, backups would go to the data folder, unencrypted.
+      boolean setsStore =
+          file.values().entrySet().stream()
+              .anyMatch(line -> line.getKey().startsWith("store") && !line.getValue().isEmpty());
+      return setsStore
+          ? Optional.of("it sets the backup store. To use the default one, write only store=.")
+          : Optional.empty();
     }
     if (guard.isHome(instance)) {
       return Optional.of("the instance '" + instance + "' holds this server's metadata store.");
