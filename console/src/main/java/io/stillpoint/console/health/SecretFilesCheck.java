@@ -6,10 +6,12 @@ import static org.apache.felix.hc.api.Result.Status.WARN;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.SecretReference;
+import java.io.File;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Dictionary;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
@@ -43,12 +45,14 @@ public final class SecretFilesCheck implements HealthCheck {
         // Felix's own keys are not settings. One holds the file: URI of the configuration itself.
         if (!key.startsWith("felix.")
             && values.get(key) instanceof String text
-            && text.matches("file:.+")) {
-          files++;
-          try {
-            String unused = SecretReference.parse(key, text).resolve();
-          } catch (IOException e) {
-            log.add(unreadable(key, values, e));
+            && text.matches("(file|env):.+")) {
+          for (String reference : referencesIn(text)) {
+            files++;
+            try {
+              String unused = SecretReference.parse(key, reference).resolve();
+            } catch (IOException e) {
+              log.add(unreadable(key, values, e));
+            }
           }
         }
       }
@@ -56,6 +60,17 @@ public final class SecretFilesCheck implements HealthCheck {
     return log.iterator().hasNext()
         ? new Result(log)
         : new Result(OK, Formats.count(files, "file") + " readable");
+  }
+
+  /** Returns the references to files in a value, which is a list unless it names one file. */
+  private static List<String> referencesIn(String value) {
+    if (value.startsWith("file:") && new File(value.substring("file:".length())).exists()) {
+      return List.of(value);
+    }
+    return Stream.of(value.split(","))
+        .map(String::strip)
+        .filter(element -> element.matches("file:.+"))
+        .toList();
   }
 
   private List<Configuration> configurationsFromFiles() {
