@@ -34,6 +34,14 @@ final class BackupJobKind implements JobKind {
     return handlers.apply(job);
   }
 
+  /**
+   * The budget limits each category by itself. A common limit would let backups delay a restore.
+   */
+  @Override
+  public int maxActiveJobs() {
+    return Integer.MAX_VALUE;
+  }
+
   @Override
   public JobDescription describe(JobReport report) {
     return describe(

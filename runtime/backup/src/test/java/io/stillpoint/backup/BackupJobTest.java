@@ -48,6 +48,18 @@ class BackupJobTest extends BackupFixture {
     server.createTable(TABLE, 5, 1);
   }
 
+  @Test
+  void restoreDoesNotWaitForSlowBackups() {
+    String backup = server.backUp();
+    server.createTable("Slow", 200, 1);
+    List<String> slow =
+        Stream.generate(() -> server.backups.create(ACCOUNT, "Slow", "slow", 1)).limit(9).toList();
+
+    server.expect(server.backups.restore(backup, "Restored", null), "COMPLETED");
+
+    slow.forEach(server.jobs::cancel);
+  }
+
   private void pauseAt(BackupStep at) {
     server.onStep =
         step -> {

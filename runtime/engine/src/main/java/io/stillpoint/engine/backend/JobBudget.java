@@ -37,9 +37,6 @@ public final class JobBudget {
   /** How long a job waits before it tries its claim again. */
   public static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  /** The most jobs of one queue that a server runs, not counting those that wait. */
-  public static final int MAX_ACTIVE_JOBS = 8;
-
   /** Several times the files and pages that one job buffers, which leaves room for requests. */
   private static final long HEAP_BYTES_PER_SHARE = 100L << 20;
 

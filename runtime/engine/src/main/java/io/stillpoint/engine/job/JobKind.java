@@ -59,4 +59,9 @@ public interface JobKind {
   default String cancelAdvice(Job job) {
     return "It cannot be canceled in its current state.";
   }
+
+  /** Returns the most jobs of the queue that one server runs, not counting those that wait. */
+  default int maxActiveJobs() {
+    return 8;
+  }
 }

@@ -9,7 +9,6 @@ import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.time.Countdown;
@@ -218,8 +217,7 @@ public final class JobRunner implements AutoCloseable {
   }
 
   private boolean hasCapacity() {
-    return claimed.values().stream().filter(job -> !job.isBlocked()).count()
-        < JobBudget.MAX_ACTIVE_JOBS;
+    return claimed.values().stream().filter(job -> !job.isBlocked()).count() < kind.maxActiveJobs();
   }
 
   private void start(Claim claim) {
