@@ -47,9 +47,12 @@ abstract class JobCommand extends ShellCommand {
     if (job.finished() && job.stage() != Stage.COMPLETED) {
       throw CommandException.failed(JobDisplay.notCompleted(job));
     }
-    return job.finished()
-        ? render(job)
-        : output.render(job, running -> "Job " + id + " is running; see job:list.");
+    if (job.finished() && !noWait) {
+      return render(job);
+    }
+    // Scripts get the job and its ID, however soon it has ended.
+    String state = job.finished() ? "has completed" : "is running";
+    return output.render(job, unused -> "Job " + id + " " + state + "; see job:list.");
   }
 
   /** Shows the progress of a job until it ends, unless the user does not wait. */

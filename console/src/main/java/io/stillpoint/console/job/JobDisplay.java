@@ -24,12 +24,14 @@ public final class JobDisplay {
 
   /** Returns false if the shell has closed. */
   private static boolean showProgress(JobSummary job) {
-    // An operator who interrupts the wait needs the ID for job:wait or job:cancel.
-    String activity =
-        "%s %s (job %s), %s"
-            .formatted(job.table(), job.kind(), job.id(), Formats.words(job.state().name()));
+    // A narrow terminal cuts the line, so the numbers and any problem come first.
+    String problem = job.problem().isEmpty() ? "" : job.problem() + " ";
+    String subject = "(%s %s, job %s)".formatted(job.table(), job.kind(), job.id());
     return ProgressBar.show(
-        activity, job.progress(), Unit.ITEMS, ProgressBar.sizeNote(job.bytes()) + job.problem());
+        Formats.words(job.state().name()),
+        job.progress(),
+        Unit.ITEMS,
+        problem + ProgressBar.sizeNote(job.bytes()) + subject);
   }
 
   /** Formats jobs as a table with one row each. */
@@ -52,13 +54,12 @@ public final class JobDisplay {
   /** Formats what a finished job has done, or how far an unfinished one has come. */
   public static String formatProgress(JobSummary job) {
     String size = job.bytes() > 0 ? " (" + Formats.bytes(job.bytes()) + ")" : "";
-    return job.finished()
-        ? Formats.count(job.progress().done(), "item")
-            + size
-            + ", "
-            + Formats.count(job.progress().perSecond())
-            + " items/s"
-        : ProgressBar.describe(job.progress(), Unit.ITEMS) + size;
+    if (!job.finished()) {
+      return ProgressBar.describe(job.progress(), Unit.ITEMS) + size;
+    }
+    long perSecond = job.progress().perSecond();
+    String rate = perSecond > 0 ? ", " + Formats.count(perSecond) + " items/s" : "";
+    return Formats.count(job.progress().done(), "item") + size + rate;
   }
 
   /** Says why a job did not complete. */

@@ -9,6 +9,7 @@ import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.admin.Problem;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     header = "Shows a job's progress until it ends.",
     description =
-        "Exits with status 1 if the job fails, is canceled or needs an operator. Also returns once a job only keeps up with its table, as TTL deletion and a following migration do.",
+        "Exits with status 1 if the job fails, is canceled, needs an operator or finds mismatches. Also returns once a job only keeps up with its table, as TTL deletion and a following migration do; the status is 1 if it is failing.",
     footer = "  job:wait 01798178400000-5f3a9c1e")
 public final class JobWait extends ReadOnlyCommand {
   @Reference volatile Optional<Jobs> jobService;
@@ -39,7 +40,19 @@ public final class JobWait extends ReadOnlyCommand {
     JobSummary job = JobDisplay.follow(require(jobService), id);
     String text = output.render(job, last -> JobDisplay.formatTable(List.of(last)));
     return switch (job.stage()) {
-      case COMPLETED, CONTINUOUS -> text;
+      case COMPLETED -> {
+        if (job.problemCode() == Problem.Code.MISMATCHES) {
+          throw CommandException.failedWithOutput(text, job.problem());
+        }
+        yield text;
+      }
+      case CONTINUOUS -> {
+        if (job.stalled() || job.problemCode() == Problem.Code.FAILURE) {
+          throw CommandException.failedWithOutput(
+              text, "The job is not keeping up. " + job.problem());
+        }
+        yield text;
+      }
       case FAILED, CANCELED, HALTED ->
           throw CommandException.failedWithOutput(text, JobDisplay.notCompleted(job));
       case QUEUED, RUNNING -> throw CommandException.failed("Stopped waiting; see job:list.");

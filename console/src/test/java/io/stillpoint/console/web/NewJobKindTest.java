@@ -71,6 +71,7 @@ class NewJobKindTest {
     }
 
     volatile int allowed = 4;
+    volatile JobState state = State.COUNTING;
 
     @Override
     public String queue() {
@@ -79,7 +80,7 @@ class NewJobKindTest {
 
     @Override
     public JobDescription describe(JobReport report) {
-      return new JobDescription("count", "Counting sheep", State.COUNTING)
+      return new JobDescription("count", "Counting sheep", state)
           .table("000000000000", report.job().payload().utf8())
           .actions(List.of(JobAction.CANCEL));
     }
@@ -182,7 +183,8 @@ class NewJobKindTest {
       ProgressBar.setDisplay(null);
     }
 
-    assertTrue(shown.get(0).startsWith("Flock count (job sheep/1), counting: "), shown::toString);
+    assertTrue(
+        shown.get(0).matches("counting: .* \\(Flock count, job sheep/1\\)"), shown::toString);
   }
 
   @Test
@@ -227,6 +229,17 @@ class NewJobKindTest {
         result.toString().contains("The count job for 'Flock' is stalled."), result::toString);
     assertEquals(1, valueOf(health.metrics(), Map.of("queue", "counting")));
     shell.assertPrints("job:list", "No progress for 1 min.");
+    assertTrue(jobs.list().get(0).progress().secondsLeft().isEmpty());
+  }
+
+  @Test
+  void waitFailsForContinuousJobThatIsStalled() {
+    kind.state = JobState.Stage.CONTINUOUS;
+    shell.assertPrints("job:wait " + ID, "continuous");
+
+    clock.skipped = JobMonitor.STALL_TIME;
+
+    assertTrue(shell.assertFails("job:wait " + ID).getMessage().contains("not keeping up"));
   }
 
   private static double valueOf(List<Metric> metrics, Map<String, String> labels) {

@@ -232,9 +232,9 @@ abstract class BackupJobHandler implements JobHandler {
         || (failure instanceof BackupException backup && backup.isRetryable());
   }
 
-  /** Returns what the operator should know about the completed job, or an empty string. */
-  String warning() {
-    return "";
+  /** Returns what the operator should know about the completed job, if anything. */
+  Problem warning() {
+    return Problem.NONE;
   }
 
   /** Ends a job whose work is done. An import that has skipped invalid items ends as FAILED. */
@@ -242,7 +242,7 @@ abstract class BackupJobHandler implements JobHandler {
     close();
     SourceCursor.Checkpoint last = status().checkpoint();
     return last.errors() == 0
-        ? end(State.COMPLETED, Problem.of(Problem.Code.WARNING, warning()))
+        ? end(State.COMPLETED, warning())
         : end(
             State.FAILED,
             Problem.of(

@@ -9,6 +9,7 @@ import io.stillpoint.backup.files.ItemRange;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -257,8 +258,8 @@ final class LoadHandler extends BackupJobHandler {
   }
 
   @Override
-  String warning() {
-    return warning;
+  Problem warning() {
+    return Problem.of(Problem.Code.WARNING, warning);
   }
 
   private void checkpoint(TableData target) {

@@ -16,6 +16,7 @@ import io.stillpoint.backup.verify.Check;
 import io.stillpoint.backup.verify.ScanPosition;
 import io.stillpoint.backup.verify.TableCheck;
 import io.stillpoint.backup.verify.Verification;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Throttle;
@@ -223,7 +224,7 @@ final class VerifyHandler extends BackupJobHandler {
   }
 
   @Override
-  String warning() {
+  Problem warning() {
     // The table's own result was stored before the check of its archive began.
     Stream<Verification> earlier =
         result.archive()
@@ -231,7 +232,11 @@ final class VerifyHandler extends BackupJobHandler {
             : Stream.empty();
     long unrepaired =
         Stream.concat(earlier, Stream.of(result)).mapToLong(Verification::unrepaired).sum();
-    return unrepaired == 0 ? "" : "Mismatches found: " + unrepaired + "; see table:verifications.";
+    return unrepaired == 0
+        ? Problem.NONE
+        : Problem.of(
+            Problem.Code.MISMATCHES,
+            "Mismatches found: " + unrepaired + "; see table:verifications.");
   }
 
   /** Keeps the mismatches of an unfinished check. Without any, it has proved nothing. */

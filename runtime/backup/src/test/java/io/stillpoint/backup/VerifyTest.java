@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.IndexDefinition;
@@ -192,6 +193,7 @@ class VerifyTest extends VerifyFixture {
     TableVerifier.Summary last = finish(id).get(0);
     assertEquals(List.of(finding("Missing entry in index byG", 0)), last.findings());
     assertEquals(ITEMS, last.items());
+    assertEquals(Problem.Code.MISMATCHES, server.expect(id, "COMPLETED").problemCode());
     assertFalse(ranges.contains(new KeyRange.OfSpace(null, null)), "the scan has started again");
   }
 

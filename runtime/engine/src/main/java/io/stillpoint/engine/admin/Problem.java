@@ -26,6 +26,8 @@ public record Problem(Code code, String clientText, String operatorText) {
     CANCELED,
     /** An import has created its table without the items that were invalid. */
     INVALID_ITEMS,
+    /** A verification is complete, and has found mismatches that remain. */
+    MISMATCHES,
     /** The work is complete, but the operator should know something about its result. */
     WARNING
   }

@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,8 @@ public final class JobDescription {
   JobSummary summarize(JobReport report) {
     JobState current = stateOf(report.job());
     boolean finished = current.stage().isFinished();
+    boolean stalled = !finished && report.isStalled();
+    Progress latest = requireNonNullElse(progress, report.progress());
     return new JobSummary(
         requireNonNullElse(id, report.job().id()),
         kind,
@@ -87,8 +90,8 @@ public final class JobDescription {
         account,
         table,
         current,
-        !finished && report.isStalled(),
-        shown(requireNonNullElse(progress, report.progress()), current),
+        stalled,
+        stalled ? withoutRate(latest) : shown(latest, current),
         bytes,
         requireNonNullElse(startedAt, report.startedAt()),
         finished ? problem.operatorText() : report.explain(problem.operatorText()),
@@ -120,6 +123,11 @@ public final class JobDescription {
       return job.cancelled() ? Stage.CANCELED : Stage.COMPLETED;
     }
     return job.generation() == 0 && state.stage() == Stage.RUNNING ? Stage.QUEUED : state;
+  }
+
+  /** The average rate of a stalled job would promise an end that is not coming. */
+  private static Progress withoutRate(Progress progress) {
+    return new Progress(progress.done(), progress.total(), Duration.ZERO);
   }
 
   /** Drops the total of a finished job, which would otherwise show a time left. */

@@ -39,7 +39,9 @@ public final class JobHealth implements MetricSource, HealthCheck {
   }
 
   private static String warning(JobSummary job) {
-    return "The %s job for '%s' is stalled. %s".formatted(job.kind(), job.table(), job.problem());
+    String text =
+        "The %s job for '%s' is stalled. %s".formatted(job.kind(), job.table(), job.problem());
+    return text.endsWith(".") ? text : text + ".";
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * plain line for each update. Not thread-safe.
  */
 final class ProgressDisplay {
-  private static final int BAR_WIDTH = 20;
+  private static final int BAR_WIDTH = 10;
 
   // ECMA-48 and VT100 sequences. A line that wrapped could not be erased, so the terminal cuts it.
   private static final String ERASE_LINE = "\r\033[K";
@@ -33,7 +33,8 @@ final class ProgressDisplay {
   void show(int percent, String text) throws IOException {
     // The text may quote a database's error, which can span lines.
     String line = text.replaceAll("\\p{Cntrl}+", " ");
-    write(terminal ? ERASE_LINE + WRAP_OFF + bar(percent) + line + WRAP_ON : line + "\n");
+    // A terminal that cuts a line shows its last character in the last column, so that is a space.
+    write(terminal ? ERASE_LINE + WRAP_OFF + bar(percent) + line + " " + WRAP_ON : line + "\n");
     drawn = terminal;
   }
 

@@ -24,7 +24,7 @@ class ProgressDisplayTest {
   @Test
   void redrawsOneLineOnTerminalAndErasesIt() throws IOException {
     assertEquals(
-        "<erase>waiting for a slot<erase>[#####---------------] copying<erase>",
+        "<erase>waiting for a slot <erase>[##--------] copying <erase>",
         shown(true).replace("\r\033[K", "<erase>").replaceAll("\033\\[\\?7[lh]", ""));
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.job.JobDescription;
@@ -96,10 +97,15 @@ public final class SwapJobs implements JobKind, AutoCloseable {
     }
     SwapRecord.Member member = record.currentMember();
 
+    SwapProgress stored = SwapProgress.of(member);
+    Progress progress =
+        done
+            ? new Progress(stored.items, 0, Duration.ZERO)
+            : SwapReporter.progressOf(record, member);
     return new JobDescription(
             "swap", titleOf(record), done ? SwapJobHandler.outcomeOf(job) : member.phase())
         .table(record.account(), member.name())
-        .progress(SwapReporter.progressOf(record, member), 0)
+        .progress(progress, 0)
         .problem(Problem.forOperator(Problem.Code.FAILURE, record.problem()))
         .actions(SwapReporter.actionsOf(record));
   }
