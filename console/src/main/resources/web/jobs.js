@@ -48,11 +48,14 @@ function swapRow(swap, swaps) {
   const route = [chip(swap.servingInstance), ' → ', chip(swap.otherInstance)];
   if (['CUT_OVER', 'FINISHING'].includes(swap.state)) route.reverse();
   const members = swaps.filter((other) => other.id === swap.id);
+  const stalled = use('jobs').data?.some((job) => job.kind === 'swap' && job.stalled
+    && job.account === swap.account && job.table === swap.table);
+  const state = stalled ? 'STALLED' : swap.state;
   return el('.task', { key: swap.id + swap.table },
     el('div',
       nameOf(swap),
       el('.caption', route, members.length > 1 && ` with ${format.plural(members.length - 1, 'other')}`)),
-    badge(swap.needsRecovery ? 'NEEDS_RECOVERY' : swap.state),
+    badge(swap.needsRecovery ? 'NEEDS_RECOVERY' : state),
     el('div', swapProgress(swap), problem(swap.problem)),
     el('.actions', swap.actions.map((action) => swapButton(action.toLowerCase(), members))));
 }

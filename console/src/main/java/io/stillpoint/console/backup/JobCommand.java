@@ -45,7 +45,8 @@ abstract class JobCommand extends ShellCommand {
     String id = start();
     JobSummary job = follow(id);
     if (job.finished() && job.stage() != Stage.COMPLETED) {
-      throw CommandException.failed(JobDisplay.notCompleted(job));
+      throw CommandException.failedWithOutput(
+          output.render(job, failed -> ""), JobDisplay.notCompleted(job));
     }
     if (job.finished() && !noWait) {
       return render(job);

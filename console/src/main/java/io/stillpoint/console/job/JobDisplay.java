@@ -36,12 +36,15 @@ public final class JobDisplay {
 
   /** Formats jobs as a table with one row each. */
   public static String formatTable(List<JobSummary> jobs) {
+    // The table leaves out an empty column.
+    boolean severalAccounts = jobs.stream().map(JobSummary::account).distinct().count() > 1;
     TextTable text =
-        new TextTable("ID", "KIND", "TABLE", "STATE", "STARTED", "PROGRESS", "PROBLEM");
+        new TextTable("ID", "KIND", "ACCOUNT", "TABLE", "STATE", "STARTED", "PROGRESS", "PROBLEM");
     for (JobSummary job : jobs) {
       text.row(
           job.id(),
           job.kind(),
+          severalAccounts ? job.account() : "",
           job.table(),
           Formats.words(job.state().name()),
           Formats.time(job.startedAt()),

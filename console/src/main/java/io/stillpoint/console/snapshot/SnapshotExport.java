@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class SnapshotExport extends ShellCommand {
   private static final String HINT =
-      "The export continues if the shell closes. Use snapshot:list and snapshot:close to cancel it.";
+      "The export continues if the shell closes. Use job:list and job:cancel to cancel it.";
 
   @Reference volatile Optional<Snapshots> snapshotService;
   @Reference volatile Optional<Tables> tableService;

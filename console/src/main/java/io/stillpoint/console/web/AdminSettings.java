@@ -3,6 +3,7 @@ package io.stillpoint.console.web;
 import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.listOf;
+import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.pemPath;
 import static io.stillpoint.support.config.SettingTypes.secret;
 import static io.stillpoint.support.config.SettingTypes.text;
@@ -67,7 +68,7 @@ public record AdminSettings(
 
   private static final Setting<List<String>> HOSTS =
       SCHEMA
-          .declare("hosts", listOf(text("a name without a port")))
+          .declare("hosts", listOf(matching("[^:/]+|\\[.+]", "a name without a port")))
           .defaultsTo("")
           .describedAs(
               "The names by which browsers reach the server. `localhost` and its IPv4"

@@ -53,7 +53,12 @@ class BackupJobTest extends BackupFixture {
     String backup = server.backUp();
     server.createTable("Slow", 200, 1);
     List<String> slow =
-        Stream.generate(() -> server.backups.create(ACCOUNT, "Slow", "slow", 1)).limit(9).toList();
+        Stream.generate(() -> server.backups.create(ACCOUNT, "Slow", "slow", 1)).limit(8).toList();
+    await(
+        "the backups copy",
+        () ->
+            server.jobs.list().stream().filter(job -> job.state().name().equals("COPYING")).count()
+                == slow.size());
 
     server.expect(server.backups.restore(backup, "Restored", null), "COMPLETED");
 
