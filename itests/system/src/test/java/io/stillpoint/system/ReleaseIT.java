@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -115,7 +116,12 @@ class ReleaseIT {
     }
     JsonNode sbom =
         new ObjectMapper().readTree(artifact("distribution", "-cyclonedx.json").toFile());
+    Set<String> insideEngineBundle =
+        Set.of("stillpoint-engine", "stillpoint-backup", "stillpoint-migration");
     for (JsonNode library : sbom.get("components")) {
+      if (insideEngineBundle.contains(library.get("name").asText())) {
+        continue;
+      }
       List<String> digests = library.get("hashes").findValuesAsText("content");
       assertTrue(shipped.keySet().removeAll(digests), () -> "not shipped: " + library.get("purl"));
     }

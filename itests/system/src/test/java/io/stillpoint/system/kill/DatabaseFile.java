@@ -2,6 +2,7 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.format.table.SystemTables;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -14,7 +15,7 @@ import org.sqlite.SQLiteDataSource;
 /**
  * The metadata in a server's SQLite file, read without any server code.
  *
- * @param catalog the ID and name of each table in the backend's catalog
+ * @param catalog the ID and name of each client table in the backend's catalog
  * @param deleting the names of tables in state DELETING
  * @param registry the ID and name of each table in the name registry
  * @param relations the existing data relations, each named by a letter and a table number
@@ -39,7 +40,10 @@ record DatabaseFile(
     source.setUrl("jdbc:sqlite:" + data.resolve("data").resolve("local.db"));
     try (Connection connection = source.getConnection()) {
       return new DatabaseFile(
-          queryStrings(connection, "SELECT id || ' ' || name FROM tables"),
+          queryStrings(
+              connection,
+              "SELECT id || ' ' || name FROM tables WHERE id <> '%s'"
+                  .formatted(SystemTables.STAMPS.id())),
           queryStrings(connection, "SELECT name FROM tables WHERE state = 'DELETING'"),
           queryStrings(
               connection,

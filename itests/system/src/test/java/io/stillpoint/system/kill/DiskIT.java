@@ -1,6 +1,7 @@
 package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -71,12 +72,11 @@ class DiskIT {
     assumeMounts();
     Path cache = Files.createDirectory(data.resolve("cache"));
     String mount = "mount -t tmpfs -o noexec,mode=700 none '%s' && exec \"$@\"".formatted(cache);
+    List<String> wrapper = List.of("unshare", "-m", "sh", "-c", mount, "sh");
+    // SQLite's driver falls back to the temporary folder, so that must be noexec too.
+    Map<String, String> environment = Map.of("STILLPOINT_JAVA_OPTS", "-Djava.io.tmpdir=" + cache);
     AssertionError failure =
-        org.junit.jupiter.api.Assertions.assertThrows(
-            AssertionError.class,
-            () ->
-                ServerProcess.start(
-                    data, List.of("unshare", "-m", "sh", "-c", mount, "sh"), Map.of()));
+        assertThrows(AssertionError.class, () -> ServerProcess.start(data, wrapper, environment));
     assertTrue(
         failure.getMessage().contains("cannot be loaded from " + cache)
             && failure.getMessage().contains("noexec"),
