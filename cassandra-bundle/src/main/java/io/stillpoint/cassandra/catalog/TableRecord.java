@@ -90,6 +90,7 @@ public record TableRecord(
     return new TableRecord(table, baseId, kept, pending, dropAt, changeId, spreadsDirtyKeys);
   }
 
+  /** Returns this record as no longer {@link #pending}. */
   TableRecord promoted() {
     return new TableRecord(table, baseId, placements, false, dropAt, changeId, spreadsDirtyKeys);
   }

@@ -82,6 +82,9 @@ class RequestDecoderTest {
         CHUNKED + "2\n{}\r\n0\r\n\r\n",
         CHUNKED + "2\r\n{}\n0\r\n\r\n",
         CHUNKED + "2;a\rb\r\n{}\r\n0\r\n\r\n",
+        CHUNKED + "2;a\0b\r\n{}\r\n0\r\n\r\n",
+        CHUNKED + "2;a=\"\177\"\r\n{}\r\n0\r\n\r\n",
+        CHUNKED + "2\r\n{}\r\n\0001\r\n \r\n0\r\n\r\n",
         CHUNKED + "2\0\r\n{}\r\n0\r\n\r\n",
         CHUNKED + " 2\r\n{}\r\n0\r\n\r\n",
         CHUNKED + "0\r\nA: b\r\n c\r\n\r\n"

@@ -69,8 +69,8 @@ public interface Backups {
   String importTable(ImportRequest request);
 
   /**
-   * Returns the local folders that backups and exports write to, which may not exist yet. Leaves
-   * out read-only buckets, since those can serve imports.
+   * Returns the local folders that backups and exports write to, so that their free space can be
+   * checked. They may not exist yet. Read-only buckets, which serve only imports, are left out.
    */
   List<Path> folders();
 }

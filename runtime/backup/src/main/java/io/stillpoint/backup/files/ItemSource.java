@@ -23,7 +23,7 @@ public interface ItemSource {
 
   /**
    * Works on what must precede {@link #open} in each attempt, until about the given time. Returns
-   * true once it is done.
+   * true once it is done. After a failure, the source can only be closed.
    */
   default boolean prepare(Deadline until) {
     return true;

@@ -131,10 +131,13 @@ public abstract class TransferContract extends CoordinationContractTest {
     fill("a");
     List<?> before = read("a");
     Contents own = transfer().export(defaultDeadline());
-    List<Intent> twice = List.of(own.intents().get(1), own.intents().get(1));
+    // A store with a unique key fails on the duplicate, after it has deleted what it held. The
+    // contract does not require that, so other stores may accept these contents.
+    Intent any = own.intents().get(0);
+    Contents duplicate = new Contents(1, 1, List.of(), List.of(any, any), List.of(), List.of());
     try {
-      transfer()
-          .replace(new Contents(1, 1, List.of(), twice, List.of(), List.of()), defaultDeadline());
+      transfer().replace(duplicate, defaultDeadline());
+      noteUnobserved("a failed replacement, because the store accepts an intent twice");
     } catch (StorageException e) {
       requireEqual("COORD-11/atomic", "a failed replacement changes nothing", before, read("a"));
     }
