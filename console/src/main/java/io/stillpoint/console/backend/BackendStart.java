@@ -47,8 +47,7 @@ public final class BackendStart extends ShellCommand {
     BackendBundle backend = Instances.requireBundle(bundles, name);
     String action =
         backend.isActive() ? backend.title() + " is already running" : "Started " + backend.title();
-    List<String> pending =
-        backend.isActive() ? List.of() : require(pluginService, PLUGIN_MANAGER).start(name);
+    List<String> pending = require(pluginService, PLUGIN_MANAGER).start(name);
     if (!pending.isEmpty()) {
       throw CommandException.failed(
           "%s, but these instances are not serving yet: %s. Run backend:diag %s."

@@ -126,6 +126,9 @@ class OperatorIT {
     assertShows(diag, "Reason: +.*Invalid configuration: readers=0.*");
     assertFalse(diag.transcript().contains("hunter2"), diag::transcript);
 
+    StillpointProcess start = shell(1, "backend:start sqlite");
+    assertTrue(start.transcript().contains("not serving yet: bad."), start::transcript);
+
     // Remove the broken instance, because another test counts failed health checks.
     Files.delete(file);
     awaitDiagnosis("bad", "Instance 'bad' is not configured");

@@ -38,7 +38,7 @@ public interface Plugins {
   void stop(String backend);
 
   /**
-   * Starts a stopped bundle and waits up to 10 seconds for its configured instances.
+   * Starts a bundle if it is stopped, and waits up to 10 seconds for its configured instances.
    *
    * @return the instances that are not serving yet
    */
