@@ -24,7 +24,7 @@ final class ComparisonProgress {
     return scan;
   }
 
-  /** Returns where the search for items that only the copy has resumes; null unless it is on. */
+  /** Returns where the search for extra items in the copy resumes, or null outside that search. */
   synchronized @Nullable EntryKey extrasFrom() {
     return extrasFrom;
   }

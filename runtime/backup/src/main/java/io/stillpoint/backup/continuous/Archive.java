@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * cycles: each is a full copy of the table, called its base, and the changes that follow it.
  *
  * @param id the start time in epoch milliseconds and a random suffix
- * @param version increases with each update
+ * @param version the number of passes that have updated it
  * @param table DELETING once the archive is {@linkplain #isFinal final}
  * @param latest the cycles hold every write before this time, and no such write can still commit
  * @param cycles at least one, oldest first; stored under the name "generations"

@@ -37,7 +37,10 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
     return archives(store, store.folders(Archive.tableFolder(account, table)));
   }
 
-  /** Leaves out an archive without a pass. Its server may have lost the race to start one. */
+  /**
+   * Leaves out an archive that has had no pass. Servers publish a new archive before the commit
+   * that decides whose it is, so such an archive may be what a loser left behind.
+   */
   private static Listing<Archive> archives(BackupStore store, List<String> folders) {
     return read(
         folders, folder -> Archive.load(store, folder).filter(archive -> archive.version() > 0));

@@ -17,6 +17,7 @@ import io.stillpoint.engine.catalog.timeline.Timeline;
 import io.stillpoint.engine.catalog.timeline.Witness;
 import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.ServiceException;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -261,7 +262,10 @@ public final class Timelines {
     if (instance.updateMode() == UpdateMode.OVERLAPPING || folder == null) {
       return instance.location();
     }
-    return registry.servers().id() + ":" + instance.location().replace(folder.toString(), "");
+    String location = instance.location();
+    boolean inFolder = location.startsWith(folder + File.separator);
+    String path = inFolder ? location.substring(folder.toString().length()) : location;
+    return registry.servers().id() + ":" + path;
   }
 
   /** Formats a time for the operator. */

@@ -106,7 +106,7 @@ public final class DataFolder implements AutoCloseable {
     DataFolder folder = new DataFolder(root, temporary, lock);
     try {
       if (isEmpty(folder.etc()) || isEmpty(folder.log())) {
-        // Only at the first start, so that a deleted file is not recreated.
+        // Only at the first start, which finds no log, so that a deleted file is not recreated.
         DefaultFiles.writeMissing(folder.etc(), temporary);
       }
     } catch (IOException | LaunchException e) {

@@ -117,6 +117,7 @@ final class StreamResponses {
     out.name("dynamodb").object();
     out.member("ApproximateCreationDateTime", WriteTimes.toInstant(record.time()).getEpochSecond());
     out.name("Keys").raw(change.keys());
+    // The log also keeps new images for point-in-time recovery, but old ones only for the stream.
     if (view.hasNewImage() && !change.newImage().isEmpty()) {
       out.name("NewImage").raw(change.newImage());
     }
