@@ -64,7 +64,7 @@ abstract class MigrationCommand extends ShellCommand {
   /** Waits until the copy is complete, and has the changes that were made before this call. */
   final Summary awaitFollowing(Migrations migrations, String owner, String table) {
     long start = System.nanoTime();
-    // The margin covers the time between the measurement of the lag and this comparison.
+    // The lag was measured a little before it is compared, so allow one poll interval for that.
     return await(
         migrations,
         owner,

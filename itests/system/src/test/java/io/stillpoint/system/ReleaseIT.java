@@ -19,8 +19,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -116,17 +118,24 @@ class ReleaseIT {
     }
     JsonNode sbom =
         new ObjectMapper().readTree(artifact("distribution", "-cyclonedx.json").toFile());
-    Set<String> insideEngineBundle =
-        Set.of("stillpoint-engine", "stillpoint-backup", "stillpoint-migration");
+    Set<String> engineBundle = entries(files(home, "stillpoint-engine.jar").get(0));
     for (JsonNode library : sbom.get("components")) {
-      if (insideEngineBundle.contains(library.get("name").asText())) {
-        continue;
-      }
       List<String> digests = library.get("hashes").findValuesAsText("content");
-      assertTrue(shipped.keySet().removeAll(digests), () -> "not shipped: " + library.get("purl"));
+      // The engine's bundle holds the classes of several modules instead of their jars.
+      String classes = "io/" + library.get("name").asText().replace('-', '/') + "/";
+      assertTrue(
+          shipped.keySet().removeAll(digests)
+              || engineBundle.stream().anyMatch(entry -> entry.startsWith(classes)),
+          () -> "not shipped: " + library.get("purl"));
     }
     // The matrix behind contract:run is Stillpoint's own test code.
     assertEquals(List.of("stillpoint-tck.jar"), List.copyOf(shipped.values()), "not listed");
+  }
+
+  private static Set<String> entries(Path jar) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return zip.stream().map(ZipEntry::getName).collect(Collectors.toSet());
+    }
   }
 
   private static void addDigests(String name, byte[] jar, Map<String, String> names)

@@ -126,12 +126,23 @@ class OperatorIT {
     assertShows(diag, "Reason: +.*Invalid configuration: readers=0.*");
     assertFalse(diag.transcript().contains("hunter2"), diag::transcript);
 
-    StillpointProcess start = shell(1, "backend:start sqlite");
-    assertTrue(start.transcript().contains("not serving yet: bad."), start::transcript);
+    remove(file, "bad");
+  }
 
-    // Remove the broken instance, because another test counts failed health checks.
+  @Test
+  void startFailsWhileAnInstanceOfTheRunningBundleIsNotServing() throws Exception {
+    Path file = folder.resolve("d/etc/io.stillpoint.sqlite-broken.cfg");
+    Files.writeString(file, "instance=broken\npath=/a/b\nreaders=0\n");
+    awaitDiagnosis("broken", "FAILED");
+    StillpointProcess start = shell(1, "backend:start sqlite");
+    assertTrue(start.transcript().contains("not serving yet: broken."), start::transcript);
+    remove(file, "broken");
+  }
+
+  /** Removes a broken instance, because another test counts failed health checks. */
+  private void remove(Path file, String instance) throws Exception {
     Files.delete(file);
-    awaitDiagnosis("bad", "Instance 'bad' is not configured");
+    awaitDiagnosis(instance, "Instance '" + instance + "' is not configured");
   }
 
   /** Repeats {@code backend:diag} in one session until the output contains the text. */

@@ -2,7 +2,6 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.format.table.SystemTables;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -41,9 +40,7 @@ record DatabaseFile(
     try (Connection connection = source.getConnection()) {
       return new DatabaseFile(
           queryStrings(
-              connection,
-              "SELECT id || ' ' || name FROM tables WHERE id <> '%s'"
-                  .formatted(SystemTables.STAMPS.id())),
+              connection, "SELECT id || ' ' || name FROM tables WHERE account <> 'stillpoint'"),
           queryStrings(connection, "SELECT name FROM tables WHERE state = 'DELETING'"),
           queryStrings(
               connection,

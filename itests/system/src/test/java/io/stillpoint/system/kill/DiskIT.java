@@ -73,7 +73,9 @@ class DiskIT {
     Path cache = Files.createDirectory(data.resolve("cache"));
     String mount = "mount -t tmpfs -o noexec,mode=700 none '%s' && exec \"$@\"".formatted(cache);
     List<String> wrapper = List.of("unshare", "-m", "sh", "-c", mount, "sh");
-    // SQLite's driver falls back to the temporary folder, so that must be noexec too.
+    // The server still starts if it may run code from the temporary folder.
+    ServerProcess.start(data, wrapper, Map.of()).close();
+
     Map<String, String> environment = Map.of("STILLPOINT_JAVA_OPTS", "-Djava.io.tmpdir=" + cache);
     AssertionError failure =
         assertThrows(AssertionError.class, () -> ServerProcess.start(data, wrapper, environment));

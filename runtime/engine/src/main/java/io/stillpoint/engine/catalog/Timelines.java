@@ -30,6 +30,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,10 +264,13 @@ public final class Timelines {
     if (instance.updateMode() == UpdateMode.OVERLAPPING || folder == null) {
       return instance.location();
     }
-    String location = instance.location();
-    boolean inFolder = location.startsWith(folder + File.separator);
-    String path = inFolder ? location.substring(folder.toString().length()) : location;
-    return registry.servers().id() + ":" + path;
+    return registry.servers().id() + ":" + withoutFolder(instance.location(), folder);
+  }
+
+  /** Removes a folder from the start of the path in a location, which may be a URL. */
+  static String withoutFolder(String location, Path folder) {
+    String atStartOfPath = "^((?:\\w+:)*(?://)?)" + Pattern.quote(folder + File.separator);
+    return location.replaceFirst(atStartOfPath, "$1" + Matcher.quoteReplacement(File.separator));
   }
 
   /** Formats a time for the operator. */

@@ -133,7 +133,7 @@ public abstract class TransferContract extends CoordinationContractTest {
     Contents own = transfer().export(defaultDeadline());
     // A store with a unique key fails on the duplicate, after it has deleted what it held. The
     // contract does not require that, so other stores may accept these contents.
-    Intent any = own.intents().get(0);
+    Intent any = own.intents().get(1);
     Contents duplicate = new Contents(1, 1, List.of(), List.of(any, any), List.of(), List.of());
     try {
       transfer().replace(duplicate, defaultDeadline());

@@ -37,9 +37,6 @@ class MetadataOutageTest {
   /** Null while the store works. */
   private volatile Fault fault;
 
-  /** Held to delay the server's calls to the store. */
-  private final Object storeGate = new Object();
-
   @AfterEach
   void closeBackends() {
     home.close();
@@ -71,10 +68,8 @@ class MetadataOutageTest {
         && !Thread.currentThread().isInterrupted()) {
       Wait.pause(Duration.ofMillis(1));
     }
-    synchronized (storeGate) {
-      if (fault != null) {
-        throw new TransientException("the store failed in " + method);
-      }
+    if (fault != null) {
+      throw new TransientException("the store failed in " + method);
     }
   }
 
@@ -94,17 +89,15 @@ class MetadataOutageTest {
       listed.forEach(creator::create);
       listed.forEach(creator::awaitActive);
       server.engine.tables.revalidateAll();
-      // Created just before the outage: this server has not seen its registration. Its periodic
-      // listing must not fail any earlier, or the search that follows would precede the table.
-      synchronized (storeGate) {
-        fault = kind;
-        creator.create("FarRecent");
-        creator.awaitActive("FarRecent");
-      }
+      // As if created just before the outage: this server has not seen its registration.
+      fault = kind;
+      creator.create("FarRecent");
+      creator.awaitActive("FarRecent");
       server.engine.tables.revalidateAll();
 
       assertEquals(200, put(server, "FarWritten"));
-      assertEquals(200, put(server, "FarRecent"));
+      // Searches are half a second apart, and the last one may have preceded the table.
+      await("a search has found the table", () -> put(server, "FarRecent") == 200);
       assertTrue(server.describe("FarDescribed").contains("'TableStatus':'ACTIVE'"));
       assertTrue(server.service.isReady());
       if (kind == Fault.REFUSES) {
