@@ -39,11 +39,13 @@ public record Address(
       throw new IllegalArgumentException(
           "uri must not contain credentials: use the keys user, password and authDatabase");
     }
+    // The JDK has zlib. The other compressors need libraries that the bundle does not embed.
     if (parseOffline(uri).getCompressorList().stream()
         .anyMatch(compressor -> !compressor.getName().equals("zlib"))) {
       throw new IllegalArgumentException(
           "uri names an unsupported compressor: use compressors=zlib");
     }
+    // RouterSelector keeps a transaction on one router, which it must address directly.
     if (Boolean.TRUE.equals(parseOffline(uri).isLoadBalanced())) {
       throw new IllegalArgumentException(
           "uri must not name a load balancer: list the mongos routers instead");

@@ -20,12 +20,15 @@ public abstract class ExclusiveContract extends ContractTest {
   private Isolated.Task<String> attempt() {
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     return () -> {
+      BackendUnderTest.Instance opened;
       try {
-        opener.open().close();
-        return "";
+        opened = opener.open();
       } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
         return e + (e.getCause() == null ? "" : ", caused by " + e.getCause());
       }
+      // Outside the try: a failure to close is no rejection.
+      opened.close();
+      return "";
     };
   }
 
