@@ -12,6 +12,7 @@ import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,12 @@ abstract class DeploymentsFixture {
   private final Map<BackupServer, TestBackend> running = new HashMap<>();
   final Map<String, String> settings = new HashMap<>();
 
+  /**
+   * How far the last lost server's clock had skipped ahead. Later servers start there, or an old
+   * archive would seem to cover their writes.
+   */
+  private Duration skipped = Duration.ZERO;
+
   @AfterEach
   void stop() {
     List.copyOf(running.keySet()).forEach(this::lose);
@@ -40,6 +47,7 @@ abstract class DeploymentsFixture {
 
   BackupServer start(String name, TestBackend backend) {
     BackupServer server = new BackupServer(folder.resolve(name), backend);
+    server.engine.clock.advance(skipped);
     settings.put("store", folder.resolve("store").toString());
     server.context.stores().configure(settings);
     running.put(server, backend);
@@ -48,6 +56,7 @@ abstract class DeploymentsFixture {
 
   void lose(BackupServer server) {
     server.close();
+    skipped = server.engine.clock.skipped();
     running.remove(server).close();
   }
 

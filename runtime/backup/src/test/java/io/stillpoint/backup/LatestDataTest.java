@@ -339,12 +339,6 @@ class LatestDataTest extends DeploymentsFixture {
   private void writeAndStop(Path database, int fromKey, int toKey) {
     BackupServer server = start("server", TestBackend.inFile(database));
     server.engine.awaitStatus("Music", "ACTIVE");
-    // The previous server's test clock may have skipped ahead. Its archive would then seem to
-    // cover the writes below, and this server would stop before it has archived them.
-    for (var earlier : server.recovery.archives()) {
-      server.engine.clock.advanceUntil(
-          "the clock has passed the archive", () -> server.service.now().isAfter(earlier.latest()));
-    }
     put(server, fromKey, toKey);
     archive(server, "Music");
     lose(server);

@@ -48,6 +48,11 @@ public final class TestClock extends EngineClock {
     return timers.stream().filter(timer -> !timer.task().isDone()).count();
   }
 
+  /** Returns the sum of all advances. */
+  public Duration skipped() {
+    return skipped;
+  }
+
   /** Makes the time of day wrong, or corrects it. Timers are not affected. */
   public void setWallClockError(Duration error) {
     wallClockError = error;
