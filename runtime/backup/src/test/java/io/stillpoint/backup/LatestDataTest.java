@@ -119,6 +119,23 @@ class LatestDataTest extends DeploymentsFixture {
   }
 
   @Test
+  @Tag("DDB-6")
+  void refusesLatestTimeOfFutureDatedArchiveThatStopped() {
+    BackupServer server = start("server");
+    createAndArchiveInFuture(server);
+    server.service.continuous().close();
+    put(server, 2, 5);
+    server.engine.clock.advance(Duration.ofMinutes(2));
+
+    assertContains(
+        "is behind",
+        assertThrows(
+                AdminException.class,
+                () -> server.recovery.restoreToTime(ACCOUNT, "Music", null, null, "Latest", null))
+            .getMessage());
+  }
+
+  @Test
   void prefersNewerBackupToFutureDatedArchive() {
     BackupServer lost = start("lost");
     createAndArchiveInFuture(lost);

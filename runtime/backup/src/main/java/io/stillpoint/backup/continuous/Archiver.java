@@ -56,6 +56,9 @@ final class Archiver implements TablePoller.Task {
   /** Restarts whenever the checkpoint changes. */
   private @Nullable Countdown takeover;
 
+  /** When any server's pass was last seen to commit, by the monotonic clock, or null. */
+  private volatile @Nullable Long lastPassNanos;
+
   private final Throttle baseCopyRate;
 
   /** What a run reads from the table's database before it decides what to do. */
@@ -76,6 +79,12 @@ final class Archiver implements TablePoller.Task {
   /** Returns the manifest that this archiver last saw in the store. Thread-safe. */
   Optional<Archive> published() {
     return Optional.ofNullable(published);
+  }
+
+  /** Returns the time since a pass of any server was last seen to commit. Thread-safe. */
+  Optional<Duration> sinceLastPass() {
+    return Optional.ofNullable(lastPassNanos)
+        .map(nanos -> Duration.ofNanos(context.clock().nanoTime() - nanos));
   }
 
   /** Returns the base copy that this server is making or has last made. Thread-safe. */
@@ -100,6 +109,9 @@ final class Archiver implements TablePoller.Task {
       return INTERVAL;
     }
     if (!seen.checkpoint().expectation().equals(lastSeen)) {
+      if (lastSeen != null) {
+        lastPassNanos = context.clock().nanoTime();
+      }
       lastSeen = seen.checkpoint().expectation();
       takeover = context.clock().after(TAKEOVER_DELAY);
       starting = null;
@@ -250,6 +262,7 @@ final class Archiver implements TablePoller.Task {
     progress.recordPass(seen.copy(), state, next, pass.copiedItems());
     next.archive().publish(store);
     published = next.archive();
+    lastPassNanos = context.clock().nanoTime();
     baseCopyRate.spend(pass.copiedItems());
     if (!pass.isCaughtUp()) {
       return Duration.ZERO;

@@ -28,7 +28,7 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
   static final ClockFaults NONE = new ClockFaults(List.of(), List.of());
 
   /** Well above the difference between the clocks of healthy servers. */
-  private static final Duration TOLERANCE = Duration.ofSeconds(10);
+  static final Duration TOLERANCE = Duration.ofSeconds(10);
 
   /** How much shorter than a clock's error its leap may appear. */
   private static final Duration LEAP_SLACK = Duration.ofSeconds(1);

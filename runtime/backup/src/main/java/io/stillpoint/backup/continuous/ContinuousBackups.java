@@ -169,7 +169,6 @@ public final class ContinuousBackups implements AutoCloseable {
    * @throws BackupException if the archive has stopped, or has not continued since a rollback
    */
   public void requireCurrent(TableArchives archives, RecoveryWindow window) {
-    Duration lag = Duration.between(window.latest(), clock.instant());
     boolean failing =
         status().stream()
             .anyMatch(
@@ -178,7 +177,7 @@ public final class ContinuousBackups implements AutoCloseable {
     if (archives.timelineOf(window).filter(timelines.superseded(Set.of())::contains).isPresent()) {
       problem =
           "has not continued since its database was rolled back, so its end differs from the table";
-    } else if (lag.compareTo(failing ? MAX_FAILING_LAG : MAX_LAG) > 0) {
+    } else if (trailsByMoreThan(window, failing ? MAX_FAILING_LAG : MAX_LAG)) {
       problem = "is behind, and lacks any later writes";
     } else {
       return;
@@ -186,6 +185,18 @@ public final class ContinuousBackups implements AutoCloseable {
     throw new BackupException(
         "The archive of '%s' %s. See health:check. To restore it anyway, give its last time: %s."
             .formatted(window.table().name(), problem, window.latest()));
+  }
+
+  private boolean trailsByMoreThan(RecoveryWindow window, Duration limit) {
+    Duration lag = Duration.between(window.latest(), clock.instant());
+    if (lag.negated().compareTo(ClockFaults.TOLERANCE) <= 0) {
+      return lag.compareTo(limit) > 0;
+    }
+    // An archive that ends in the future would seem current until the clock has caught up.
+    return poller.status().stream()
+        .filter(archiver -> archiver.table().id().equals(window.table().id()))
+        .flatMap(archiver -> archiver.task().sinceLastPass().stream())
+        .noneMatch(idle -> idle.compareTo(limit) <= 0);
   }
 
   /**
