@@ -61,7 +61,10 @@ public final class RegistryCache {
   /** Why the last listing failed although the home instance was serving, or null. */
   private volatile @Nullable String failure;
 
-  /** Guarded by {@link #searchLock}. */
+  /** The listing that the last search added to, or null. Guarded by {@link #searchLock}. */
+  private @Nullable Listing searched;
+
+  /** When that listing may be searched for again. Guarded by {@link #searchLock}. */
   private Deadline nextSearch = Deadline.after(Duration.ZERO);
 
   /** The registered tables, and the newer ones that a search has found, by account and name. */
@@ -189,8 +192,9 @@ public final class RegistryCache {
   private Listing search() {
     synchronized (searchLock) {
       Listing current = listing;
-      if (nextSearch.hasPassed()) {
+      if (!current.equals(searched) || nextSearch.hasPassed()) {
         otherServingInstances().forEach(instance -> search(instance, current));
+        searched = current;
         nextSearch = Deadline.after(SEARCH_INTERVAL);
       }
       return current;

@@ -37,6 +37,9 @@ class MetadataOutageTest {
   /** Null while the store works. */
   private volatile Fault fault;
 
+  /** Held to delay the server's calls to the store. */
+  private final Object storeGate = new Object();
+
   @AfterEach
   void closeBackends() {
     home.close();
@@ -68,8 +71,10 @@ class MetadataOutageTest {
         && !Thread.currentThread().isInterrupted()) {
       Wait.pause(Duration.ofMillis(1));
     }
-    if (fault != null) {
-      throw new TransientException("the store failed in " + method);
+    synchronized (storeGate) {
+      if (fault != null) {
+        throw new TransientException("the store failed in " + method);
+      }
     }
   }
 
@@ -89,15 +94,17 @@ class MetadataOutageTest {
       listed.forEach(creator::create);
       listed.forEach(creator::awaitActive);
       server.engine.tables.revalidateAll();
-      // As if created just before the outage: this server has not seen its registration.
-      fault = kind;
-      creator.create("FarRecent");
-      creator.awaitActive("FarRecent");
+      // Created just before the outage: this server has not seen its registration. Its periodic
+      // listing must not fail any earlier, or the search that follows would precede the table.
+      synchronized (storeGate) {
+        fault = kind;
+        creator.create("FarRecent");
+        creator.awaitActive("FarRecent");
+      }
       server.engine.tables.revalidateAll();
 
       assertEquals(200, put(server, "FarWritten"));
-      // Searches are half a second apart, and the last one may have preceded the table.
-      await("a search has found the table", () -> put(server, "FarRecent") == 200);
+      assertEquals(200, put(server, "FarRecent"));
       assertTrue(server.describe("FarDescribed").contains("'TableStatus':'ACTIVE'"));
       assertTrue(server.service.isReady());
       if (kind == Fault.REFUSES) {
