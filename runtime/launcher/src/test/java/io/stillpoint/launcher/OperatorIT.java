@@ -113,8 +113,7 @@ class OperatorIT {
     StillpointProcess list = shell(0, "backend:list");
     assertShows(list, "far +ABSENT");
     assertShows(list, "far: +No installed backend reads .*com\\.example\\.shelves-far\\.cfg; .*");
-    Files.delete(file);
-    awaitDiagnosis("far", "Instance 'far' is not configured");
+    remove(file, "far");
   }
 
   @Test

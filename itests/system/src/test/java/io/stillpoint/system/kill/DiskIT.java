@@ -68,7 +68,7 @@ class DiskIT {
   }
 
   @Test
-  void reportsNoexecCacheFolder(@TempDir Path data) throws Exception {
+  void needsOneFolderThatMayHoldNativeCode(@TempDir Path data) throws Exception {
     assumeMounts();
     Path cache = Files.createDirectory(data.resolve("cache"));
     String mount = "mount -t tmpfs -o noexec,mode=700 none '%s' && exec \"$@\"".formatted(cache);

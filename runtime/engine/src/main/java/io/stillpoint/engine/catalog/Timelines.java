@@ -51,6 +51,9 @@ public final class Timelines {
   /** A check starts over whenever another server stamps the instance at the same time. */
   private static final int MAX_ATTEMPTS = 20;
 
+  /** What precedes the path in a URL, such as {@code file://} or {@code jdbc:h2:}. */
+  private static final Pattern URL_SCHEME = Pattern.compile("(\\w+:)+(//)?");
+
   private final BackendDirectory backends;
   private final NameRegistry registry;
   private final @Nullable Path folder;
@@ -269,8 +272,11 @@ public final class Timelines {
 
   /** Removes a folder from the start of the path in a location, which may be a URL. */
   static String withoutFolder(String location, Path folder) {
-    String atStartOfPath = "^((?:\\w+:)*(?://)?)" + Pattern.quote(folder + File.separator);
-    return location.replaceFirst(atStartOfPath, "$1" + Matcher.quoteReplacement(File.separator));
+    Matcher scheme = URL_SCHEME.matcher(location);
+    int path = scheme.lookingAt() ? scheme.end() : 0;
+    return location.startsWith(folder + File.separator, path)
+        ? location.substring(0, path) + location.substring(path + folder.toString().length())
+        : location;
   }
 
   /** Formats a time for the operator. */

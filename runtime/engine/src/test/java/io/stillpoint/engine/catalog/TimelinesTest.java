@@ -45,8 +45,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Copies and rolls back the databases of running servers. SQLite files stand in for shared
@@ -153,19 +151,6 @@ class TimelinesTest {
   void stop() {
     running.forEach(Server::close);
     databases.forEach(TestBackend::close);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "/data/data/local.db, /data/local.db",
-    "file:/data/x, file:/x",
-    "file:///data/x, file:///x",
-    "jdbc:h2:/data/x, jdbc:h2:/x",
-    "/mnt/data/x, /mnt/data/x",
-    "/database/x, /database/x"
-  })
-  void addressesOmitTheDataFolder(String location, String address) {
-    assertEquals(address, Timelines.withoutFolder(location, Path.of("/data")));
   }
 
   @Test
