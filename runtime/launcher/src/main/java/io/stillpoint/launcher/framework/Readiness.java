@@ -77,11 +77,13 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     try {
       context.addBundleListener(readiness);
       context.addServiceListener(readiness, filter);
+      return readiness.await(progress);
     } catch (InvalidSyntaxException e) {
       throw new IllegalStateException(e);
-    }
-    try {
-      return readiness.await(progress);
+    } catch (IllegalStateException e) {
+      // The context becomes invalid if the framework stops in the middle of a check.
+      readiness.requireActive();
+      throw e;
     } finally {
       readiness.removeListeners();
     }
@@ -135,12 +137,16 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     }
   }
 
+  private void requireActive() throws LaunchException {
+    if (framework.getState() != Bundle.ACTIVE) {
+      throw new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
+    }
+  }
+
   private String await(StartupProgress progress) throws LaunchException, InterruptedException {
     while (true) {
       long seen = changes();
-      if (framework.getState() != Bundle.ACTIVE) {
-        throw new LaunchException(ExitStatus.FAILED, "stopped before it was ready");
-      }
+      requireActive();
       requireValidSettings();
       State storage = storage();
       State engine = engine();
