@@ -67,6 +67,10 @@ function operations.put()
   return "PutItem", format('{"TableName":"bench",%s}', item(uniform()))
 end
 
+function operations.partition()
+  return "PutItem", format('{"TableName":"bench",%s}', item(random(0, PER_PARTITION - 1)))
+end
+
 function operations.get(number)
   return get(number or uniform(), ',"ConsistentRead":true')
 end

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the locks of one attempt to commit a batch. Closing it releases them unless the batch may
- * have committed. Not thread-safe.
+ * Holds the locks of one attempt to commit a batch, or a group of batches as if they were one.
+ * Closing it releases them unless it may have committed. Not thread-safe.
  */
 final class Attempt implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Attempt.class);
@@ -45,7 +45,11 @@ final class Attempt implements AutoCloseable {
     this.batch = batch;
     this.intents = intents;
     this.deadline = deadline;
-    lastDeadline = new Deadline(deadline.nanoTime() + GRACE_PERIOD.toNanos());
+    lastDeadline = withGracePeriod(deadline);
+  }
+
+  static Deadline withGracePeriod(Deadline deadline) {
+    return new Deadline(deadline.nanoTime() + GRACE_PERIOD.toNanos());
   }
 
   /** Tries to lock all rows concurrently, and returns false if another batch holds one. */
@@ -84,20 +88,27 @@ final class Attempt implements AutoCloseable {
   }
 
   /**
-   * Decides, applies and publishes the batch.
+   * Decides, applies and publishes some of the intents. It first releases the other rows, so that a
+   * lock of a committed attempt always stands for a committed intent.
    *
+   * @param accepted sorted by row
    * @param locked the result of {@link #read}
    * @return false if this attempt has not committed and never will
    */
-  boolean commit(Decider decider, Map<RowKey, StoredRow> locked) {
+  boolean commit(Decider decider, List<Intent> accepted, Map<RowKey, StoredRow> locked) {
+    List<RowKey> rows = accepted.stream().map(Intent::row).toList();
+    Set<RowKey> kept = Set.copyOf(rows);
+    finisher.release(
+        batch,
+        intents.stream().map(Intent::row).filter(row -> !kept.contains(row)).toList(),
+        deadline);
     mayHaveCommitted = true;
-    if (!decider.decide(
-        batch, intents.stream().map(Intent::row).toList(), deadline, lastDeadline)) {
+    if (!decider.decide(batch, rows, deadline, lastDeadline)) {
       mayHaveCommitted = false;
       return false;
     }
     try {
-      finisher.finish(batch, intents, locked, lastDeadline);
+      finisher.finish(batch, accepted, locked, lastDeadline);
     } catch (StorageException e) {
       // Success would promise that index reads see the write.
       throw new OutcomeUnknownException(

@@ -1,6 +1,8 @@
 package io.stillpoint.cassandra.commit;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.cassandra.catalog.Definitions;
 import io.stillpoint.cassandra.catalog.TablePool;
@@ -12,13 +14,21 @@ import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Lookups;
+import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.concurrent.Threads;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Provides atomic writes across partitions, committed reads and the revision fence. Methods block
@@ -39,6 +49,9 @@ public final class CommitProtocol implements AutoCloseable {
   private final LockResolver resolver;
   private final CommitRecovery recovery;
   private final KeyedLocks<Partition> partitions = new KeyedLocks<>();
+  private final ExecutorService executor;
+  private final RequestBatcher<RowWrite> groups;
+  private final AtomicInteger rowWrites = new AtomicInteger();
 
   public CommitProtocol(Database database, Definitions definitions, TablePool pool) {
     this.database = database;
@@ -48,6 +61,9 @@ public final class CommitProtocol implements AutoCloseable {
     finisher = new Finisher(database, pool);
     resolver = new LockResolver(database, commits, finisher);
     recovery = new CommitRecovery(commits, finisher, decider);
+    executor =
+        Executors.newCachedThreadPool(Threads.numberedFactory(database.threadName() + "-group"));
+    groups = new RequestBatcher<>(1, executor, this::commitRows);
   }
 
   /**
@@ -67,50 +83,115 @@ public final class CommitProtocol implements AutoCloseable {
       Set<RowKey> wanted,
       Predicate<Map<RowKey, StoredRow>> condition,
       Deadline deadline) {
+    PendingBatch batch = new PendingBatch(tables, intents, wanted, condition, deadline);
     List<Partition> touched =
         intents.stream().map(intent -> intent.row().partition()).distinct().toList();
     return partitions.withLocks(
         touched,
         deadline,
-        () ->
-            database.retrying(
-                deadline, () -> attemptUntilDecided(tables, intents, wanted, condition, deadline)));
+        () -> {
+          commitWithLocks(List.of(batch), deadline);
+          return batch.await();
+        });
   }
 
-  /** Repeats attempts until the condition fails or one of them commits. */
-  private Map<RowKey, StoredRow> attemptUntilDecided(
+  /**
+   * Like {@link #commitIf} for one row whose entry must meet an expectation, but cheaper. The
+   * waiting writes of a partition commit together, and each has its own outcome.
+   *
+   * @param wantOld whether the caller needs the row even if the expectation is met
+   * @return at least the row, if the caller wants it or it does not meet the expectation
+   */
+  public Map<RowKey, StoredRow> commitRow(
       List<TableRevision> tables,
-      List<Intent> intents,
-      Set<RowKey> wanted,
-      Predicate<Map<RowKey, StoredRow>> condition,
+      Intent intent,
+      Expectation expectation,
+      boolean wantOld,
       Deadline deadline) {
+    RowWrite write = RowWrite.of(tables, intent, expectation, wantOld, deadline);
+    groups.submit(write);
+    rowWrites.incrementAndGet();
+    try {
+      return write.batch().await();
+    } finally {
+      rowWrites.decrementAndGet();
+    }
+  }
+
+  /** Commits writes to distinct rows of one partition, at the same revisions. */
+  private void commitRows(List<RowWrite> group) {
+    Deadline latest =
+        Collections.max(
+            group.stream().map(RowWrite::deadline).toList(),
+            (one, other) -> Long.signum(one.nanoTime() - other.nanoTime()));
+    partitions.withLocks(
+        List.of(group.get(0).intent().row().partition()),
+        latest,
+        () -> {
+          commitWithLocks(group.stream().map(RowWrite::batch).toList(), latest);
+          return null;
+        });
+  }
+
+  /** Completes each batch of a group, or throws the failure of those that are still open. */
+  private void commitWithLocks(List<PendingBatch> group, Deadline deadline) {
+    database.retrying(
+        deadline,
+        () -> {
+          attemptUntilDecided(group, deadline);
+          return null;
+        });
+  }
+
+  /** Repeats attempts until each batch has committed, failed its condition or been withdrawn. */
+  private void attemptUntilDecided(List<PendingBatch> group, Deadline deadline) {
     // Locking all rows at once is faster, but only locking in order can wait without a deadlock.
-    // A single row gains nothing from the first way.
-    boolean inOrder = intents.size() == 1;
+    // A group of single rows gains nothing from the first way.
+    boolean inOrder = group.get(0).intents.size() == 1;
     while (true) {
+      group.forEach(PendingBatch::unclaim);
+      List<PendingBatch> open = group.stream().filter(PendingBatch::isOpen).toList();
+      if (open.isEmpty()) {
+        return;
+      }
       database.requireRunning(deadline);
-      BatchId batch = decider.epoch(deadline).begin(tables, definitions, deadline);
-      try (Attempt attempt = new Attempt(finisher, batch, intents, deadline)) {
+      BatchId id = decider.epoch(deadline).begin(open.get(0).tables, definitions, deadline);
+      try (Attempt attempt = new Attempt(finisher, id, intentsOf(open), deadline)) {
         if (inOrder) {
           attempt.lock(resolver);
         } else if (!attempt.tryLock()) {
           inOrder = true;
           continue;
         }
-        Optional<Map<RowKey, StoredRow>> rows = attempt.read(wanted);
-        if (rows.isEmpty()) {
-          // Another server has aborted this attempt and released one of its locks.
-          continue;
-        }
-        if (!condition.test(rows.get())) {
-          // Closing the attempt releases the locks.
-          return rows.get();
-        }
-        if (attempt.commit(decider, rows.get())) {
-          return rows.get();
-        }
+        Set<RowKey> wanted =
+            open.stream().flatMap(batch -> batch.wanted.stream()).collect(Collectors.toSet());
+        // There are no rows if another server has aborted this attempt and released a lock.
+        attempt.read(wanted).ifPresent(rows -> commitAccepted(attempt, open, rows));
       }
     }
+  }
+
+  /** Commits the batches whose conditions hold on the locked rows, and rejects the others. */
+  private void commitAccepted(
+      Attempt attempt, List<PendingBatch> batches, Map<RowKey, StoredRow> rows) {
+    List<PendingBatch> accepted = new ArrayList<>();
+    for (PendingBatch batch : batches) {
+      if (!batch.condition.test(rows)) {
+        batch.complete(rows);
+      } else if (batch.claim()) {
+        accepted.add(batch);
+      }
+    }
+    if (!accepted.isEmpty() && attempt.commit(decider, intentsOf(accepted), rows)) {
+      accepted.forEach(batch -> batch.complete(rows));
+    }
+  }
+
+  private static List<Intent> intentsOf(List<PendingBatch> batches) {
+    return batches.stream()
+        .flatMap(batch -> batch.intents.stream())
+        .sorted(Comparator.comparing(Intent::row))
+        .toList();
   }
 
   /**
@@ -206,8 +287,14 @@ public final class CommitProtocol implements AutoCloseable {
     return recovery.rank();
   }
 
+  public List<Gauge> gauges() {
+    return List.of(
+        new Gauge("row_writes", rowWrites.get(), "Writes of one item that are queued or running"));
+  }
+
   @Override
   public void close() {
+    executor.shutdownNow();
     decider.close();
   }
 }

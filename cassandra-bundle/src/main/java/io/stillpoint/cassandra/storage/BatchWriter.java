@@ -15,6 +15,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.cassandra.catalog.OutboxLanes;
 import io.stillpoint.cassandra.commit.CommitProtocol;
+import io.stillpoint.cassandra.commit.Intent;
 import io.stillpoint.cassandra.layout.RowKey;
 import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.Lookups;
@@ -87,6 +88,11 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
             intents.addConsumed(
                 delete, Lookups.require(rows, tables.row(delete)), batch.writeId()));
 
+    List<Intent> planned = intents.build();
+    if (planned.size() == 1 && owners.size() == 1 && guarded.isEmpty() && consumed.isEmpty()) {
+      return commitRow(tables, batch, owners.get(0), planned.get(0), deadline);
+    }
+
     // Each attempt adds the locked and guarded rows to the map, while it holds the locks. The
     // outcome is therefore evaluated on what the last attempt saw.
     Function<Change, Entry> current =
@@ -98,7 +104,7 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
             .collect(Collectors.toSet());
     protocol.commitIf(
         tables.revisions(),
-        intents.build(),
+        planned,
         wanted,
         locked -> {
           rows.putAll(locked);
@@ -107,6 +113,18 @@ record BatchWriter(PointReader points, CommitProtocol protocol, OutboxLanes lane
         },
         deadline);
     return batch.evaluate(current);
+  }
+
+  /** Commits a batch whose other changes all derive from one change, the owner. */
+  private CommitOutcome commitRow(
+      Tables tables, Batch batch, Change owner, Intent intent, Deadline deadline) {
+    StoredRow old =
+        protocol
+            .commitRow(tables.revisions(), intent, owner.expectation(), owner.wantOld(), deadline)
+            .get(intent.row());
+    return old == null
+        ? CommitOutcome.Applied.WITHOUT_OLD
+        : batch.evaluate(change -> needsEntry(change) ? old.entry() : null);
   }
 
   /** Returns whether the current entry must be read, to return it or to test an expectation. */

@@ -341,7 +341,9 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     return new Diagnostics() {
       @Override
       public List<Gauge> gauges() {
-        return Stream.concat(database.gauges().stream(), poller.state().gauges().stream()).toList();
+        return Stream.of(database.gauges(), protocol.gauges(), poller.state().gauges())
+            .flatMap(List::stream)
+            .toList();
       }
 
       @Override

@@ -42,6 +42,9 @@ class CassandraContractTest extends BackendTck {
   class CommitFaults extends CommitFaultCases {}
 
   @Nested
+  class Groups extends GroupCases {}
+
+  @Nested
   class Keyspace extends KeyspaceCases {}
 
   @Nested

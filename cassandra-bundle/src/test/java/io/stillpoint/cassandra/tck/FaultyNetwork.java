@@ -21,7 +21,9 @@ final class FaultyNetwork implements Interceptor {
 
   /** A request that has not reached Cassandra, and whose sender is waiting. */
   record Held(
-      Supplier<CompletableFuture<AsyncResultSet>> send, CompletableFuture<AsyncResultSet> reply) {
+      Request request,
+      Supplier<CompletableFuture<AsyncResultSet>> send,
+      CompletableFuture<AsyncResultSet> reply) {
     /** Lets Cassandra execute the request, without telling the sender. */
     AsyncResultSet deliver() {
       return send.get().join();
@@ -39,7 +41,14 @@ final class FaultyNetwork implements Interceptor {
 
   private final Map<String, CompletableFuture<Held>> traps = new ConcurrentHashMap<>();
 
+  private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+
   private volatile boolean disconnected;
+
+  /** Returns the number of requests so far with the given statement name. */
+  int count(String name) {
+    return counts.getOrDefault(name, 0);
+  }
 
   /** Discards all later requests. Those already held can still be delivered. */
   void disconnect() {
@@ -60,6 +69,7 @@ final class FaultyNetwork implements Interceptor {
       return new CompletableFuture<>();
     }
     String name = request.statement().name();
+    counts.merge(name, 1, Integer::sum);
     boolean heartbeat =
         name.equals("decide")
             && ((Bytes) request.parts().get(0).values().get(1)).length() == EMPTY_LIST_BYTES;
@@ -67,7 +77,7 @@ final class FaultyNetwork implements Interceptor {
     if (trap == null) {
       return send.get();
     }
-    Held held = new Held(send, new CompletableFuture<>());
+    Held held = new Held(request, send, new CompletableFuture<>());
     trap.complete(held);
     return held.reply();
   }

@@ -9,6 +9,7 @@ public enum Workload {
   UPDATE("UpdateItem with a condition", 4, 3),
   INDEXED("PutItem, two global indexes", 4, 3),
   HOT("ADD on one hot key", 4, 4),
+  PARTITION("PutItem, one partition key", 0, 0),
   TRANSACTION("Transaction with a token", 4, 3),
   QUERY("Index Query with a filter", 5, 3),
   BATCH("BatchWriteItem of 25", 0, 0),

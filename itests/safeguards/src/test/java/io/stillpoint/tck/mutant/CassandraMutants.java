@@ -7,8 +7,12 @@ final class CassandraMutants {
   private CassandraMutants() {}
 
   private static Mutant mutant(String name, String test, String id) {
+    return mutant(name, "CommitFaults", test, id);
+  }
+
+  private static Mutant mutant(String name, String cases, String test, String id) {
     return new Mutant(
-        MutantModule.CASSANDRA, name, List.of(), "CassandraContractTest$CommitFaults#" + test, id);
+        MutantModule.CASSANDRA, name, List.of(), "CassandraContractTest$" + cases + "#" + test, id);
   }
 
   static List<Mutant> all() {
@@ -43,6 +47,24 @@ final class CassandraMutants {
                 "retired row counts as an abort",
                 "reportsUnknownIfCommitRowWasRetiredBeforeTheReply",
                 "DDB-12/retired")
-            .edit("commit/Decider.java", "decision.batch() != null && row == null", "false"));
+            .edit("commit/Decider.java", "decision.batch() != null && row == null", "false"),
+        mutant(
+                "group lists its rejected batches",
+                "Groups",
+                "recoversOnlyBatchesWhoseExpectationsHeld",
+                "DDB-11/group-mismatch")
+            .edit("commit/CommitProtocol.java", "intentsOf(accepted)", "intentsOf(batches)"),
+        mutant(
+                "group commits a withdrawn batch",
+                "Groups",
+                "leavesOutBatchThatExpiresWhileItsGroupLocks",
+                "DDB-12/group-expiry")
+            .edit("commit/PendingBatch.java", "claimed = isOpen();", "claimed = true;"),
+        mutant(
+                "caller withdraws a claimed batch",
+                "Groups",
+                "reportsUnknownForBatchThatExpiresAfterItsGroupCommitted",
+                "DDB-12/group-claim")
+            .edit("commit/PendingBatch.java", "if (!claimed)", "if (true)"));
   }
 }
