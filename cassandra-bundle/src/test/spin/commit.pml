@@ -13,12 +13,21 @@
  *
  * Defining one of NO_FENCE, NO_DRAIN, STALE_DEFINITION, NO_RAISE_AFTER_TIMEOUT, PEER_UNLISTS, BLIND_RETIRE and
  * NO_TIMESTAMPS removes a safeguard. Spin must then find a violation.
+ *
+ * With DIRECT, server 2 makes two direct writes, numbered 2 and 3, instead of its batch. A direct write can be partly
+ * replicated for any time; see "proposed". To limit the states, there is only item 1 and no index, and server 1 gets
+ * its replies. The safeguards are removed by NO_ANNOUNCE, NO_REVOKE, RETIRE_WITHOUT_REVOKE, PLAIN_REVOKE, IGNORE_LOCK,
+ * NO_REVOKE_AFTER_TIMEOUT, UNLIST_IN_DOUBT, NO_RECEIPT and REUSED_RECEIPT.
  */
 
 #define NONE 0
 #define ITEMS 2
 #define RETIRED 255
+#ifdef DIRECT
+#define FIRST_ITEM(server) 1
+#else
 #define FIRST_ITEM(server) (server - 1)
+#endif
 
 /* Item rows, and the index entry that each item owns. */
 byte value[ITEMS];
@@ -43,19 +52,81 @@ byte expected[3];
 bool decideInFlight[3];
 bool decided[3];
 
+/* Direct writes: which ones the commit row of server 2 lists, and the static cells of the partition of item 1. */
+bool announced[4];
+bool revoked[4];
+byte receipt[2];
+
+/* The contents of each direct write, and the progress of its request. */
+byte writeRevision[4];
+byte receiptKey[4];
+bool writeInFlight[4];
+bool answered[4];
+
+/*
+ * A direct write that only some replicas have. It takes effect when it reaches a quorum, through its own coordinator
+ * or a read repair. Otherwise the partition's next lightweight transaction completes it or discards it for good.
+ */
+byte proposed;
+
 /* History variables, which only assertions read. */
 byte committed[ITEMS];
-bool reportedNotApplied[3];
+bool reportedNotApplied[4];
+bool applied[4];
 
 #define LOGICAL(item) (listed[intent[item]] -> intent[item] : value[item])
 
 /* Spin prints a failed assertion, which thereby names the violated property. */
 bool atomicity, freshRead, indexMatchesItem, noLostUpdate, noCommitAfterFence, noChangeAfterFence, notAppliedIsFinal;
+bool appliedIsVisible;
 #define check(property, condition) assert(property || (condition))
 
 inline checkItem(k) {
   check(atomicity, LOGICAL(k) == committed[k]);
+#ifndef DIRECT
   check(indexMatchesItem, intent[k] != NONE || indexValue[k] == value[k])
+#endif
+}
+
+inline takeEffect() {
+  check(noChangeAfterFence, writeRevision[proposed] == revision);
+  check(notAppliedIsFinal, !reportedNotApplied[proposed]);
+  value[1] = proposed;
+  receipt[receiptKey[proposed]] = proposed;
+  committed[1] = proposed;
+  applied[proposed] = true;
+  proposed = NONE;
+  checkItem(1)
+}
+
+/* Begins a lightweight transaction on the partition of an item. */
+inline beginPaxos(item) {
+  if
+  :: item == 1 && proposed != NONE -> takeEffect()
+  :: item == 1 && proposed != NONE -> proposed = NONE
+  :: else
+  fi
+}
+
+inline revoke(write) {
+  atomic {
+#ifndef PLAIN_REVOKE
+    beginPaxos(1);
+#endif
+    revoked[write] = true
+  }
+}
+
+/* Revokes the direct writes that one read of the commit row has found. */
+inline revokeListed(first, second) {
+  if
+  :: first -> revoke(2); first = false
+  :: else
+  fi;
+  if
+  :: second -> revoke(3); second = false
+  :: else
+  fi
 }
 
 inline raiseEpoch(server, from) {
@@ -75,6 +146,7 @@ inline complete(item, batch) {
   if
   :: time == 0
   :: else ->
+#ifndef DIRECT
     atomic {
 #ifdef NO_TIMESTAMPS
       indexTime[item] = 0;
@@ -86,7 +158,9 @@ inline complete(item, batch) {
       time = 0;
       checkItem(item)
     }
+#endif
     atomic {
+      time = 0;
       if
       :: intent[item] == batch ->
         check(noChangeAfterFence, batchRevision[batch] == revision);
@@ -100,7 +174,9 @@ inline complete(item, batch) {
 }
 
 inline finish(batch) {
+#ifndef DIRECT
   complete(0, batch);
+#endif
   complete(1, batch)
 }
 
@@ -111,7 +187,7 @@ inline unlist(batch) {
 /* Locks an item, resolving the intents of other batches first. */
 inline lock(item) {
   do
-  :: atomic { intent[item] == NONE -> intent[item] = self; intentTime[item]++; owner = NONE }; break
+  :: atomic { intent[item] == NONE -> beginPaxos(item); intent[item] = self; intentTime[item]++; owner = NONE }; break
   :: atomic { intent[item] != NONE -> owner = intent[item] }
     if
     :: listed[owner] -> complete(item, owner)
@@ -143,6 +219,10 @@ inline fenceServer(server) {
 inline fence() {
   fenceServer(1);
   fenceServer(2);
+#if defined(DIRECT) && !defined(NO_REVOKE)
+  atomic { saw2 = announced[2]; saw3 = announced[3] }
+  revokeListed(saw2, saw3);
+#endif
   atomic { revision = 1; pending = false }
 }
 
@@ -170,6 +250,7 @@ end:
 
 proctype Writer(byte self) {
   byte owner, time, seen;
+  bool saw2, saw3;
 
   /* Register, read the epoch, and only then read the definition. */
   epoch[self] = 1;
@@ -200,6 +281,7 @@ proctype Writer(byte self) {
   if
   :: decided[self]
   :: !decideInFlight[self] && !decided[self] -> goto abort
+#ifndef DIRECT
   :: true -> /* The request or its reply is late. */
 #ifndef NO_RAISE_AFTER_TIMEOUT
     raiseEpoch(self, batchEpoch[self]);
@@ -209,6 +291,7 @@ proctype Writer(byte self) {
     :: epoch[self] == RETIRED -> goto done /* The outcome is unknown. */
     :: else -> goto abort
     fi
+#endif
   fi;
   finish(self);
   unlist(self);
@@ -219,15 +302,115 @@ abort:
     reportedNotApplied[self] = true;
     check(notAppliedIsFinal, !decided[self])
   }
+#ifndef DIRECT
   release(0, self);
+#endif
   release(1, self);
 done:
   skip
 }
 
+/* Delivers a direct write, possibly long after its sender has timed out. Only a complete request gets a reply. */
+proctype DirectNetwork(byte write) {
+end:
+  atomic {
+    writeInFlight[write] -> writeInFlight[write] = false;
+    beginPaxos(1);
+    if
+#ifdef IGNORE_LOCK
+    :: !revoked[write] -> proposed = write
+#else
+    :: !revoked[write] && intent[1] == NONE -> proposed = write
+#endif
+    :: else -> answered[write] = true
+    fi
+  }
+endProposed:
+  atomic { proposed == write -> takeEffect(); answered[write] = true }
+}
+
+inline unlistWrite(write) {
+  atomic { announced[write] = false; version[2]++ }
+}
+
+inline report(write, wasApplied) {
+  atomic {
+    reportedNotApplied[write] = !(wasApplied);
+    check(notAppliedIsFinal, !reportedNotApplied[write] || !applied[write]);
+    check(appliedIsVisible, reportedNotApplied[write] || applied[write])
+  }
+}
+
+/* Announces a blind write, sends it and finds out its outcome. One that is refused would go on to take locks. */
+inline writeDirectly(write) {
+  seen = epoch[2];
+  atomic {
+    if
+    :: seen == RETIRED || pending -> goto done
+    :: else -> writeRevision[write] = revision; receiptKey[write] = key
+    fi
+  }
+  atomic {
+    if
+    :: epoch[2] == seen ->
+#ifndef NO_ANNOUNCE
+      announced[write] = true;
+#endif
+      version[2]++;
+      seen = 0
+    :: else -> goto done
+    fi
+  }
+  writeInFlight[write] = true;
+  if
+  :: answered[write] -> report(write, applied[write]); unlistWrite(write)
+  :: true -> /* The request or its reply is late. */
+#ifndef NO_REVOKE_AFTER_TIMEOUT
+    revoke(write);
+#endif
+#ifdef NO_RECEIPT
+    report(write, value[1] == write);
+#else
+    report(write, receipt[key] == write);
+#endif
+    unlistWrite(write)
+  :: true -> /* The revocation fails too, so the outcome is unknown. */
+#ifdef UNLIST_IN_DOUBT
+    unlistWrite(write);
+#endif
+#ifndef REUSED_RECEIPT
+    key = 1
+#endif
+  fi
+}
+
+proctype DirectWriter() {
+  byte seen, key;
+  epoch[2] = 1;
+  writeDirectly(2);
+  writeDirectly(3);
+done:
+  skip
+}
+
+/* Server 2's own recovery, which can take its first write for abandoned at any time. */
+proctype DirectRecovery() {
+end:
+  announced[2] -> revoke(2);
+  unlistWrite(2)
+}
+
 /* Deletes the commit row of a server that seems to have stopped. */
 inline retire(server) {
-  atomic { epoch[server] != 0 -> seen = version[server]; owner = (listed[server] -> server : NONE) }
+  atomic {
+    epoch[server] != 0 -> seen = version[server];
+    owner = (listed[server] -> server : NONE);
+#ifndef RETIRE_WITHOUT_REVOKE
+    saw2 = announced[2];
+    saw3 = announced[3]
+#endif
+  }
+  revokeListed(saw2, saw3);
   if
   :: owner != NONE -> finish(server)
   :: else
@@ -237,7 +420,13 @@ inline retire(server) {
     seen = version[server];
 #endif
     if
-    :: version[server] == seen -> epoch[server] = RETIRED; listed[server] = false; checkItem(0); checkItem(1)
+    :: version[server] == seen ->
+      epoch[server] = RETIRED;
+      listed[server] = false;
+      announced[2] = false;
+      announced[3] = false;
+      checkItem(0);
+      checkItem(1)
     :: else
     fi
   }
@@ -256,13 +445,35 @@ inline read() {
 
 proctype Peer() {
   byte owner, time, seen;
+  bool saw2, saw3;
   if
+#ifdef DIRECT
+  :: retire(2); seen = 0
+  :: skip
+  fi;
+  pending = true;
+  fence()
+#else
   :: pending = true; fence()
   :: retire(1)
   :: read()
   fi
+#endif
 }
 
 init {
-  atomic { run Writer(1); run Writer(2); run Network(1); run Network(2); run Peer() }
+  atomic {
+    run Writer(1);
+    run Network(1);
+    run Peer();
+#ifdef DIRECT
+    run DirectWriter();
+    run DirectNetwork(2);
+    run DirectNetwork(3);
+    run DirectRecovery()
+#else
+    run Writer(2);
+    run Network(2)
+#endif
+  }
 }

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the model of the Cassandra backend's commit protocol with Spin. */
 @Tag("interop")
@@ -21,9 +21,10 @@ class CommitModelIT {
 
   @TempDir private Path folder;
 
-  @Test
-  void holdsInEveryInterleaving() throws Exception {
-    String output = verify("ALL_SAFEGUARDS");
+  @ParameterizedTest
+  @ValueSource(strings = {"LOCKS", "DIRECT"})
+  void holdsInEveryInterleaving(String path) throws Exception {
+    String output = verify(path, "ALL_SAFEGUARDS");
     System.out.println(output);
     assertTrue(output.contains("errors: 0"), output);
     assertFalse(
@@ -32,16 +33,26 @@ class CommitModelIT {
 
   @ParameterizedTest
   @CsvSource({
-    "NO_FENCE, AfterFence",
-    "NO_DRAIN, noChangeAfterFence",
-    "STALE_DEFINITION, AfterFence",
-    "NO_RAISE_AFTER_TIMEOUT, notAppliedIsFinal",
-    "PEER_UNLISTS, notAppliedIsFinal",
-    "BLIND_RETIRE, atomicity",
-    "NO_TIMESTAMPS, indexMatchesItem"
+    "LOCKS, NO_FENCE, AfterFence",
+    "LOCKS, NO_DRAIN, noChangeAfterFence",
+    "LOCKS, STALE_DEFINITION, AfterFence",
+    "LOCKS, NO_RAISE_AFTER_TIMEOUT, notAppliedIsFinal",
+    "LOCKS, PEER_UNLISTS, notAppliedIsFinal",
+    "LOCKS, BLIND_RETIRE, atomicity",
+    "LOCKS, NO_TIMESTAMPS, indexMatchesItem",
+    "DIRECT, NO_ANNOUNCE, noChangeAfterFence",
+    "DIRECT, NO_REVOKE, noChangeAfterFence",
+    "DIRECT, RETIRE_WITHOUT_REVOKE, noChangeAfterFence",
+    "DIRECT, PLAIN_REVOKE, notAppliedIsFinal",
+    "DIRECT, IGNORE_LOCK, noLostUpdate",
+    "DIRECT, NO_REVOKE_AFTER_TIMEOUT, notAppliedIsFinal",
+    "DIRECT, UNLIST_IN_DOUBT, noChangeAfterFence",
+    "DIRECT, NO_RECEIPT, notAppliedIsFinal",
+    "DIRECT, REUSED_RECEIPT, notAppliedIsFinal"
   })
-  void findsViolationWithoutSafeguard(String defect, String property) throws Exception {
-    String output = verify(defect);
+  void findsViolationWithoutSafeguard(String path, String defect, String property)
+      throws Exception {
+    String output = verify(path, defect);
     assertTrue(
         output
             .lines()
@@ -49,13 +60,14 @@ class CommitModelIT {
         output);
   }
 
-  private String verify(String macro) throws Exception {
+  private String verify(String path, String macro) throws Exception {
     Files.copy(MODEL, folder.resolve("commit.pml"));
-    run(Programs.require("spin", "spin").toString(), "-D" + macro, "-a", "commit.pml");
+    run(Programs.require("spin", "spin").toString(), "-D" + path, "-D" + macro, "-a", "commit.pml");
     run(
         Programs.require("gcc", "gcc").toString(),
         "-w",
         "-DSAFETY",
+        "-DCOLLAPSE",
         "-DMEMLIM=2048",
         "-o",
         "pan",
