@@ -40,7 +40,10 @@ public final class PendingDrops implements DropQueue {
               + " PER PARTITION LIMIT 1 LIMIT "
               + PAGE_PARTITIONS
               + " ALLOW FILTERING");
-  private static final Cql DELETE = Cql.plain("delete partition", "DELETE FROM %s WHERE k = ?");
+
+  /** Spares the static cells, which keep a revoked write from being applied and acknowledged. */
+  private static final Cql DELETE =
+      Cql.plain("delete partition", "DELETE FROM %s WHERE k = ? AND space = ?");
 
   private final Database database;
   private final CatalogRows rows;
@@ -137,7 +140,7 @@ public final class PendingDrops implements DropQueue {
     }
     database.executeAll(
         tokens.stream()
-            .map(token -> DELETE.on(space.cqlTable(), space.partition(token).key()))
+            .map(token -> DELETE.on(space.cqlTable(), space.partition(token).key(), space.id()))
             .toList(),
         deadline);
     long reached = tokens.size() < PAGE_PARTITIONS ? range.last() : tokens.get(PAGE_PARTITIONS - 1);

@@ -11,6 +11,7 @@ import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.KeyedLocks;
 import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
+import io.stillpoint.cassandra.layout.SchemaUpgrade;
 import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Lookups;
@@ -39,6 +40,9 @@ import java.util.stream.Collectors;
  * <em>finish</em> it: write its derived entries, and <em>publish</em> each row, which carries out
  * the intent and unlocks the row. A batch can commit only in the <em>epoch</em> in which it began,
  * so raising a server's epoch aborts its undecided batches.
+ *
+ * <p>A batch of one row without derived entries first tries a {@linkplain DirectWrites direct
+ * write}.
  */
 public final class CommitProtocol implements AutoCloseable {
   private final Database database;
@@ -47,6 +51,8 @@ public final class CommitProtocol implements AutoCloseable {
   private final Decider decider;
   private final Finisher finisher;
   private final LockResolver resolver;
+  private final DirectWrites direct;
+  private final SchemaUpgrade upgrade;
   private final CommitRecovery recovery;
   private final KeyedLocks<Partition> partitions = new KeyedLocks<>();
   private final ExecutorService executor;
@@ -60,7 +66,9 @@ public final class CommitProtocol implements AutoCloseable {
     decider = new Decider(commits);
     finisher = new Finisher(database, pool);
     resolver = new LockResolver(database, commits, finisher);
-    recovery = new CommitRecovery(commits, finisher, decider);
+    direct = new DirectWrites(database, decider, pool);
+    upgrade = new SchemaUpgrade(database);
+    recovery = new CommitRecovery(commits, finisher, decider, direct);
     executor =
         Executors.newCachedThreadPool(Threads.numberedFactory(database.threadName() + "-group"));
     groups = new RequestBatcher<>(1, executor, this::commitRows);
@@ -128,9 +136,30 @@ public final class CommitProtocol implements AutoCloseable {
         List.of(group.get(0).intent().row().partition()),
         latest,
         () -> {
+          if (canBeDirect(group)) {
+            tryDirectWrite(group, latest);
+          }
           commitWithLocks(group.stream().map(RowWrite::batch).toList(), latest);
           return null;
         });
+  }
+
+  private boolean canBeDirect(List<RowWrite> group) {
+    return group.stream().allMatch(RowWrite::canBeDirect)
+        && recovery.allServersCanRevoke()
+        && upgrade.isReadyElseRequest(group.get(0).intent().row().partition().cqlTable());
+  }
+
+  private void tryDirectWrite(List<RowWrite> group, Deadline deadline) {
+    PendingBatch first = group.get(0).batch();
+    while (!database.retrying(
+        deadline, () -> direct.tryCommit(begin(first, deadline), group, deadline))) {
+      database.requireRunning(deadline);
+    }
+  }
+
+  private BatchId begin(PendingBatch batch, Deadline deadline) {
+    return decider.epoch(deadline).begin(batch.tables, definitions, deadline);
   }
 
   /** Completes each batch of a group, or throws the failure of those that are still open. */
@@ -155,7 +184,7 @@ public final class CommitProtocol implements AutoCloseable {
         return;
       }
       database.requireRunning(deadline);
-      BatchId id = decider.epoch(deadline).begin(open.get(0).tables, definitions, deadline);
+      BatchId id = begin(open.get(0), deadline);
       try (Attempt attempt = new Attempt(finisher, id, intentsOf(open), deadline)) {
         if (inOrder) {
           attempt.lock(resolver);
@@ -244,8 +273,8 @@ public final class CommitProtocol implements AutoCloseable {
   }
 
   /**
-   * Aborts all undecided batches and finishes the committed ones of a table whose record is
-   * pending.
+   * Aborts all undecided batches. For a table whose record is pending, it also finishes the
+   * committed batches and revokes the direct writes.
    */
   public void fence(TableRecord pending, Deadline deadline) {
     List<CommitRow> servers = commits.list(deadline);
@@ -257,6 +286,9 @@ public final class CommitProtocol implements AutoCloseable {
     for (CommitRow before : servers) {
       CommitRow row = commits.read(before.server(), deadline);
       if (row != null) {
+        direct.revoke(
+            row.announced().values().stream().filter(write -> pending.owns(write.row())).toList(),
+            deadline);
         row.batches()
             .forEach(
                 (batch, locked) -> {
@@ -277,6 +309,11 @@ public final class CommitProtocol implements AutoCloseable {
   /** Finishes abandoned batches. Call after each heartbeat, from one thread. */
   public void recover(Deadline deadline) {
     recovery.runPass(deadline);
+  }
+
+  /** Prepares a CQL table of an earlier version for direct writes, if one has needed that. */
+  public void upgradeSchema(Deadline deadline) {
+    upgrade.upgradeNext(deadline);
   }
 
   /**

@@ -4,7 +4,6 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.Database;
-import io.stillpoint.cassandra.layout.BlobWriter;
 import io.stillpoint.cassandra.layout.Schema;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,9 @@ record CommitRows(Database database) {
       Cql.plain("list commit rows", "SELECT server, epoch, version, batches FROM %s");
   private static final Cql SELECT = Cql.plain("read commit row", LIST.text() + " WHERE server = ?");
   private static final Cql REGISTER =
-      Cql.lwt("register", "INSERT INTO %s (server, epoch, version) VALUES (?, 0, 0) IF NOT EXISTS");
+      Cql.lwt(
+          "register",
+          "INSERT INTO %s (server, epoch, version, batches) VALUES (?, 0, 0, ?) IF NOT EXISTS");
   private static final Cql DECIDE =
       Cql.lwt("decide", "UPDATE %s SET version = ?, batches = ? WHERE server = ? IF epoch = ?");
   private static final Cql RAISE =
@@ -59,7 +60,8 @@ record CommitRows(Database database) {
    */
   UUID register(Deadline deadline) {
     UUID server = new UUID(System.currentTimeMillis(), UUID.randomUUID().getLeastSignificantBits());
-    database.execute(REGISTER.on(Schema.COMMITS, server), deadline);
+    database.execute(
+        REGISTER.on(Schema.COMMITS, server, CommitRow.encodeList(List.of())), deadline);
     return server;
   }
 
@@ -68,7 +70,7 @@ record CommitRows(Database database) {
    * tombstone per batch.
    */
   boolean decide(UUID server, long epoch, long version, List<Bytes> batches, Deadline deadline) {
-    Bytes list = new BlobWriter().list(batches, (batch, out) -> out.bytes(batch)).finish();
+    Bytes list = CommitRow.encodeList(batches);
     return database
         .execute(DECIDE.on(Schema.COMMITS, version, list, server, epoch), deadline)
         .wasApplied();

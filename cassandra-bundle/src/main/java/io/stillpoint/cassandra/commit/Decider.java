@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The row holds an epoch and the list of committed batches that may be unfinished. A batch
  * commits when a write adds it to the list. That write succeeds only if the epoch is unchanged, so
  * any server can abort the undecided batches by raising the epoch. One lightweight transaction is
- * in flight at a time, and it commits a group of waiting batches.
+ * in flight at a time, and it commits a group of waiting batches. The list also holds the
+ * {@linkplain Announcement announcements} of direct writes.
  */
 final class Decider implements AutoCloseable {
   /** Short, because all of the server's writes wait for one decision. */
@@ -42,7 +43,7 @@ final class Decider implements AutoCloseable {
   private final ExecutorService executor;
   private final RequestBatcher<Decision> batcher;
 
-  /** The encoded batches that the next write of the row lists. */
+  /** The encoded batches and announcements that the next write of the row lists. */
   private final Map<BatchId, Bytes> listed = new ConcurrentHashMap<>();
 
   /** Increases with each write, which shows other servers that this one is alive. */
@@ -130,9 +131,14 @@ final class Decider implements AutoCloseable {
     }
   }
 
+  /** Lists a direct write, which may be sent only if this returns true. */
+  boolean announce(Announcement write, Deadline deadline) {
+    return Database.await(submit(write.attempt(), write.encode(), deadline), deadline);
+  }
+
   /**
-   * Allows a batch to leave the list, once all its rows are published. Ignores other servers'
-   * batches.
+   * Allows a batch to leave the list once all its rows are published, and a direct write once it is
+   * answered or revoked. Ignores those of other servers.
    */
   void finished(BatchId batch) {
     listed.remove(batch);
@@ -234,7 +240,7 @@ final class Decider implements AutoCloseable {
       rows.raise(epoch.server, epoch.number, deadline);
       row = rows.read(epoch.server, deadline);
     }
-    Set<BatchId> committed = row == null ? Set.of() : row.batches().keySet();
+    Set<BatchId> committed = row == null ? Set.of() : row.listed();
     listed.keySet().retainAll(committed);
     epoch =
         row == null ? new Epoch(rows.register(deadline), 0) : new Epoch(row.server(), row.epoch());

@@ -2,6 +2,7 @@ package io.stillpoint.cassandra.commit;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.Database;
@@ -18,25 +19,24 @@ record LockSet(Bytes lock, List<Intent> intents) {
   private static final int MAX_ROWS = 100;
   private static final long MAX_BYTES = 1 << 20;
 
-  private static final String IF_HELD = RowKey.WHERE + " IF lock = ?";
+  static final String UNLOCKED = "lock IN (null, 0x)";
+
+  private static final String HELD = "lock = ?";
   private static final Cql LOCK =
-      Cql.lwt(
-          "lock", "UPDATE %s SET lock = ?, intent = ?" + RowKey.WHERE + " IF lock IN (null, 0x)");
-
-  /** Writes empty blobs because nulls are tombstones, which would count against every scan. */
-  private static final Cql PUT =
-      Cql.lwt("publish", "UPDATE %s SET entry = ?, lock = 0x, intent = 0x" + IF_HELD);
-
-  private static final Cql DELETE = Cql.lwt("publish", "DELETE FROM %s" + IF_HELD);
-  private static final Cql RELEASE = Cql.lwt("release", "DELETE lock, intent FROM %s" + IF_HELD);
-
-  private static final String MARK =
-      "UPDATE %s USING TTL " + DeletionMarkers.TTL_SECONDS + " SET intent = 0x, ";
-  private static final Cql DELETE_AND_MARK =
-      Cql.lwt("publish", MARK + "entry = 0x, lock = 0x" + IF_HELD);
+      Cql.lwt("lock", "UPDATE %s SET lock = ?, intent = ?" + RowKey.WHERE + " IF " + UNLOCKED);
+  private static final Cql RELEASE =
+      Cql.lwt("release", "DELETE lock, intent FROM %s" + RowKey.WHERE + " IF " + HELD);
 
   /** Releasing the lock of an absent entry leaves tombstones too. */
-  private static final Cql RELEASE_AND_MARK = Cql.lwt("release", MARK + "lock = null" + IF_HELD);
+  private static final Cql RELEASE_AND_MARK =
+      Cql.lwt(
+          "release",
+          "UPDATE %s USING TTL "
+              + DeletionMarkers.TTL_SECONDS
+              + " SET intent = 0x, lock = null"
+              + RowKey.WHERE
+              + " IF "
+              + HELD);
 
   /** Partitions intents that are sorted by row. */
   static List<LockSet> of(BatchId batch, List<Intent> intents) {
@@ -106,14 +106,10 @@ record LockSet(Bytes lock, List<Intent> intents) {
   }
 
   private Request publish(Intent intent) {
-    return switch (intent.kind()) {
-      case PUT -> intent.row().bind(PUT, List.of(intent.cell()), List.of(lock));
-      case DELETE -> unlock(intent.row(), DELETE, DELETE_AND_MARK);
-      case CHECK -> unlock(intent.row(), RELEASE, RELEASE_AND_MARK);
-    };
-  }
-
-  private Request unlock(RowKey row, Cql plain, Cql marking) {
-    return row.bind(DeletionMarkers.isMarked(row) ? marking : plain, List.of(), List.of(lock));
+    if (intent.kind() != Change.Kind.CHECK) {
+      return intent.carryOutIf("publish", HELD, List.of(lock));
+    }
+    Cql release = DeletionMarkers.isMarked(intent.row()) ? RELEASE_AND_MARK : RELEASE;
+    return intent.row().bind(release, List.of(), List.of(lock));
   }
 }

@@ -1,8 +1,11 @@
 package io.stillpoint.cassandra.commit;
 
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.cassandra.cql.Request;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.List;
@@ -30,6 +33,28 @@ record RowWrite(Intent intent, Expectation expectation, boolean wantOld, Pending
             rows -> blind || expectation.isMetBy(Lookups.require(rows, intent.row()).entry()),
             deadline);
     return new RowWrite(intent, expectation, wantOld, batch);
+  }
+
+  /** Returns whether one conditional statement can do all that the write asks for. */
+  boolean canBeDirect() {
+    return intent.kind() != Change.Kind.CHECK && intent.derived().isEmpty() && !wantOld;
+  }
+
+  /** Returns the statement that makes the change if the row is unlocked and as expected. */
+  Request directRequest() {
+    if (expectation instanceof Expectation.WrittenBy expected) {
+      // An entry starts with its write ID. The greatest ID has no upper bound.
+      Bytes id = expected.writeId().bytes();
+      Bytes end = id.prefixEnd();
+      return end == null
+          ? ifUnlocked(" AND entry >= ?", id)
+          : ifUnlocked(" AND entry >= ? AND entry < ?", id, end);
+    }
+    return ifUnlocked(expectation.equals(Expectation.absent()) ? " AND entry IN (null, 0x)" : "");
+  }
+
+  private Request ifUnlocked(String furtherConditions, Bytes... values) {
+    return intent.carryOutIf("direct", LockSet.UNLOCKED + furtherConditions, List.of(values));
   }
 
   /** Includes the revisions, so that a stale write cannot fail a current one. */

@@ -17,6 +17,15 @@ public final class Schema {
   private static final String ENTRY_COLUMNS =
       "k blob, space bigint, key blob, entry blob, lock blob, intent blob, PRIMARY KEY (k, space, key)";
 
+  static final String RECEIPTS = "receipts";
+
+  /**
+   * The keys of receipts must have the type of the values. With uuid keys, a condition in Cassandra
+   * 5.0 took different values for equal.
+   */
+  private static final String DIRECT_WRITE_COLUMNS =
+      "revoked map<blob, boolean> STATIC, " + RECEIPTS + " map<blob, blob> STATIC";
+
   /** Reads step over deleted rows until a compaction removes them, which requires a flush. */
   private static final String PURGE_SOON =
       " AND memtable_flush_period_in_ms = 10000"
@@ -65,7 +74,17 @@ public final class Schema {
 
   /** Creates a table for entries unless it exists. */
   public static void createEntryTable(Database database, String table, Deadline deadline) {
-    create(database, table, ENTRY_COLUMNS, "", deadline);
+    create(database, table, DIRECT_WRITE_COLUMNS + ", " + ENTRY_COLUMNS, "", deadline);
+  }
+
+  static void addDirectWriteColumns(Database database, String table, Deadline deadline) {
+    database.changeSchema(
+        "ALTER TABLE "
+            + database.qualified(table)
+            + " ADD IF NOT EXISTS ("
+            + DIRECT_WRITE_COLUMNS
+            + ")",
+        deadline);
   }
 
   /**

@@ -45,6 +45,9 @@ class CassandraContractTest extends BackendTck {
   class Groups extends GroupCases {}
 
   @Nested
+  class DirectWrites extends DirectWriteCases {}
+
+  @Nested
   class Keyspace extends KeyspaceCases {}
 
   @Nested

@@ -60,7 +60,7 @@ abstract class GroupCases extends TwoServerCases {
   /** Lets the queued batches run up to a request. */
   private Held runGroupUntil(String step) {
     CompletableFuture<Held> held = network.hold(step);
-    first.request().resume();
+    first.held().resume();
     return held.join();
   }
 

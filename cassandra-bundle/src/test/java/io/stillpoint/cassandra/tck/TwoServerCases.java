@@ -30,7 +30,7 @@ abstract class TwoServerCases extends ContractTest {
   StoredTable table;
 
   /** A commit of the writer that waits for the reply to a request. */
-  record Paused(Held request, CompletableFuture<CommitOutcome> outcome) {}
+  record Paused(Held held, CompletableFuture<CommitOutcome> outcome) {}
 
   @BeforeEach
   void startWriter() {

@@ -15,6 +15,10 @@ final class CassandraMutants {
         MutantModule.CASSANDRA, name, List.of(), "CassandraContractTest$" + cases + "#" + test, id);
   }
 
+  private static Mutant direct(String name, String test, String id) {
+    return mutant(name, "DirectWrites", test, id);
+  }
+
   static List<Mutant> all() {
     return List.of(
         mutant("fence raises no epoch", "fenceRejectsPausedWriter", "DDB-5/paused-writer")
@@ -65,6 +69,44 @@ final class CassandraMutants {
                 "Groups",
                 "reportsUnknownForBatchThatExpiresAfterItsGroupCommitted",
                 "DDB-12/group-claim")
-            .edit("commit/PendingBatch.java", "if (!claimed)", "if (true)"));
+            .edit("commit/PendingBatch.java", "if (!claimed)", "if (true)"),
+        direct("fence revokes nothing", "fenceRejectsPausedWrite", "DDB-5/direct-fence")
+            .edit("commit/CommitProtocol.java", "pending.owns(write.row())", "false"),
+        direct(
+                "recovery revokes nothing",
+                "peerRevokesWriteOfUnresponsiveServer",
+                "DDB-5/direct-recovery")
+            .edit("commit/CommitRecovery.java", "direct.revoke(abandoned, deadline);", ""),
+        direct("direct write ignores locks", "neverOverwritesLockedRow", "DDB-11/direct-lock")
+            .edit("commit/RowWrite.java", "LockSet.UNLOCKED", "\"lock != 0x00\""),
+        direct(
+                "lost direct write is not revoked",
+                "ignoresWriteThatArrivesAfterItsRetry",
+                "DDB-12/direct-late")
+            .edit(
+                "commit/DirectWrites.java",
+                "resolve(announcement, Attempt.withGracePeriod(deadline))",
+                "false"),
+        direct(
+                "revocation ignores the receipt",
+                "doesNotRepeatOverwrittenWriteAfterLostReply",
+                "DDB-12/receipt")
+            .edit(
+                "commit/DirectWrites.java",
+                "List.of(announcement.receiptKey(),",
+                "List.of(newReceiptKey(),"),
+        direct(
+                "abandoned write leaves the list",
+                "fenceRejectsAbandonedWrite",
+                "DDB-5/direct-abandoned")
+            .edit(
+                "commit/DirectWrites.java",
+                "throw new OutcomeUnknownException(",
+                "decider.finished(announcement.attempt()); throw new OutcomeUnknownException("),
+        direct(
+                "abandoned write shares its receipt key",
+                "abandonedWriteSparesReceiptOfNextWrite",
+                "DDB-12/receipt-key")
+            .edit("commit/DirectWrites.java", "receiptKey = newReceiptKey(); throw", "throw"));
   }
 }

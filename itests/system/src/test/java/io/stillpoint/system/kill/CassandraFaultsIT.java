@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +54,8 @@ import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
  * Runs transfers and a mixed workload through two servers on three Cassandra nodes, with
  * replication factor 3. Each round injects six faults, and requires transfers to continue during
  * each. It then checks the totals, the history, the indexes, the stream and a point-in-time
- * restore. The last round also takes the quorum away. Two further tests each examine one fault.
+ * restore. The last round also takes the quorum away. The rounds run on tables with and without
+ * derived entries. Two further tests each examine one fault.
  */
 @Tag("ring")
 @Tag("DDB-12")
@@ -89,14 +91,37 @@ class CassandraFaultsIT {
     TestServer.dropDatabase(home);
   }
 
+  /** What a round's table has besides its items, which decides how its writes commit. */
+  private enum Layout {
+    /** Two indexes, a stream and point-in-time recovery. Every write takes locks. */
+    DERIVED,
+    /** Nothing until the round adds an index. Direct writes compete with the transfers' locks. */
+    PLAIN;
+
+    String keyspace() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   @Test
   void staysConsistentThroughNodeAndServerFaults(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path data) throws Exception {
-    try (ServerProcess first = startServer(data.resolve("first"), "faults", Map.of());
-        ServerProcess second = startServer(data.resolve("second"), "faults", Map.of())) {
+    runRounds(Layout.DERIVED, data);
+  }
+
+  @Test
+  @Tag("DDB-5")
+  void keepsDirectWritesConsistentThroughFaults(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path data) throws Exception {
+    runRounds(Layout.PLAIN, data);
+  }
+
+  private void runRounds(Layout layout, Path data) throws Exception {
+    try (ServerProcess first = startServer(data.resolve("first"), layout.keyspace(), Map.of());
+        ServerProcess second = startServer(data.resolve("second"), layout.keyspace(), Map.of())) {
       List<ServerProcess> servers = List.of(first, second);
       for (int round = 1; round <= ROUNDS; round++) {
-        runRound(round, servers.get(round % 2), servers.get(1 - round % 2));
+        runRound(layout, round, servers.get(round % 2), servers.get(1 - round % 2));
       }
     }
   }
@@ -232,9 +257,10 @@ class CassandraFaultsIT {
     return ServerProcess.start(data, List.of(), environment);
   }
 
-  private void runRound(int round, ServerProcess survivor, ServerProcess victim) throws Exception {
+  private void runRound(Layout layout, int round, ServerProcess survivor, ServerProcess victim)
+      throws Exception {
     History history = new History("round" + round);
-    TableModel table = createAccounts(survivor, "round" + round, history);
+    TableModel table = createAccounts(layout, survivor, "round" + round, history);
     try (TransferClients onSurvivor =
             new TransferClients(survivor, table, history, seed + 2L * round);
         TransferClients onVictim =
@@ -289,7 +315,7 @@ class CassandraFaultsIT {
       victim.signal("CONT");
       onVictim.finishAndCheck();
     }
-    Report report = CHECKER.check(history.entries(), List.of(stableDump(survivor, table)));
+    Report report = CHECKER.check(history.entries(), List.of(stableDump(layout, survivor, table)));
     report.assertAccepted();
     assertEquals(List.of(), report.weaklyChecked());
     steps.log(
@@ -300,6 +326,10 @@ class CassandraFaultsIT {
                     Collectors.groupingBy(
                         entry -> entry.outcome().getClass().getSimpleName(),
                         Collectors.counting())));
+    if (layout == Layout.PLAIN) {
+      assertWroteDirectly();
+      return;
+    }
     try (DynamoDbClient sdk = Workloads.connect(survivor)) {
       steps.assertStreamAndRestoreMatch(sdk, table.name(), Instant.now());
       // Otherwise each round would add the load of an archiver.
@@ -307,11 +337,24 @@ class CassandraFaultsIT {
     }
   }
 
-  private TableModel createAccounts(ServerProcess server, String name, History history)
-      throws Exception {
+  private void assertWroteDirectly() throws Exception {
+    String select = "SELECT DISTINCT k, receipts FROM " + Layout.PLAIN.keyspace() + ".entries_0";
+    assertTrue(
+        steps.retry("the receipts are read", () -> cluster.session().execute(select).all()).stream()
+            .anyMatch(row -> !row.isNull(1)),
+        "direct writes have left receipts");
+  }
+
+  private TableModel createAccounts(
+      Layout layout, ServerProcess server, String name, History history) throws Exception {
     TableModel table = WorkloadSchema.model(name);
     try (DynamoDbClient sdk = Workloads.connect(server)) {
-      steps.createTable(sdk, name);
+      if (layout == Layout.PLAIN) {
+        table = new TableModel(name, table.hash(), table.range(), List.of());
+        steps.createPlainTable(sdk, name);
+      } else {
+        steps.createTable(sdk, name);
+      }
       new Transfers(new SdkClient(sdk, table), name, history).openAccounts();
       return table;
     }
@@ -339,11 +382,11 @@ class CassandraFaultsIT {
    * Dumps a table until two dumps agree, because a request whose client has timed out may still be
    * running.
    */
-  private Dump stableDump(ServerProcess server, TableModel table) throws Exception {
+  private Dump stableDump(Layout layout, ServerProcess server, TableModel table) throws Exception {
     // An index scan asks one replica, which may have missed writes. Reading all replicas repairs
     // it.
     SimpleStatement repair =
-        SimpleStatement.newInstance("SELECT * FROM faults.entries_0")
+        SimpleStatement.newInstance("SELECT * FROM " + layout.keyspace() + ".entries_0")
             .setConsistencyLevel(ConsistencyLevel.ALL)
             .setPageSize(200);
     AtomicReference<Dump> latest = new AtomicReference<>();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.datastax.oss.driver.api.core.DriverException;
 import io.stillpoint.system.StreamConsumer;
 import io.stillpoint.tck.history.load.SdkTable;
+import io.stillpoint.tck.history.load.WorkloadSchema;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -16,7 +17,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
+import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.Record;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
@@ -50,6 +55,31 @@ final class RingSteps {
         });
     setRecovery(sdk, name, true);
     awaitRestorable(sdk, name, Instant.EPOCH);
+  }
+
+  /** Creates a table without indexes or a stream. */
+  void createPlainTable(DynamoDbClient sdk, String name) throws Exception {
+    createOnce(
+        sdk,
+        name,
+        () ->
+            sdk.createTable(
+                c ->
+                    c.tableName(name)
+                        .billingMode(BillingMode.PAY_PER_REQUEST)
+                        .attributeDefinitions(
+                            string(WorkloadSchema.HASH), string(WorkloadSchema.RANGE))
+                        .keySchema(
+                            key(WorkloadSchema.HASH, KeyType.HASH),
+                            key(WorkloadSchema.RANGE, KeyType.RANGE))));
+  }
+
+  private static AttributeDefinition string(String name) {
+    return AttributeDefinition.builder().attributeName(name).attributeType("S").build();
+  }
+
+  private static KeySchemaElement key(String name, KeyType type) {
+    return KeySchemaElement.builder().attributeName(name).keyType(type).build();
   }
 
   private void createOnce(DynamoDbClient sdk, String name, Runnable create) throws Exception {

@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.tck.history.History;
 import io.stillpoint.tck.history.Image;
 import io.stillpoint.tck.history.Key;
+import io.stillpoint.tck.history.Operation;
 import io.stillpoint.tck.history.Operation.Write;
 import io.stillpoint.tck.history.Outcome;
 import io.stillpoint.tck.history.check.TableModel;
+import io.stillpoint.tck.history.load.Client;
 import io.stillpoint.tck.history.load.LoadPlan;
 import io.stillpoint.tck.history.load.SdkClient;
 import io.stillpoint.tck.history.load.Workload;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.function.Executable;
 
@@ -28,6 +31,26 @@ final class TransferClients implements AutoCloseable {
   private final Transfers transfers;
   private final Workload load;
 
+  /** Leaves out the workload's index queries, for a table that has no index. */
+  private record WithoutIndexReads(Client client) implements Client {
+    @Override
+    public Outcome execute(Operation operation) {
+      return operation instanceof Operation.Read read && !read.view().index().isEmpty()
+          ? new Outcome.NotApplied("not sent")
+          : client.execute(operation);
+    }
+
+    @Override
+    public List<Outcome> batchWrite(List<Write> writes) {
+      return client.batchWrite(writes);
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
+  }
+
   TransferClients(ServerProcess server, TableModel table, History history, long seed) {
     this.table = table.name();
     this.history = history;
@@ -37,7 +60,7 @@ final class TransferClients implements AutoCloseable {
     load =
         Workload.start(
             new LoadPlan(seed, 2, Long.MAX_VALUE, 15, 20, 4, 0.05),
-            client,
+            table.indexes().isEmpty() ? new WithoutIndexReads(client) : client,
             history,
             "seed" + seed,
             table.name());
