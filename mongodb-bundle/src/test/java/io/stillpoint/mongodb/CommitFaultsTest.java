@@ -1,6 +1,7 @@
 package io.stillpoint.mongodb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,6 +12,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.CommitOutcome.Applied;
@@ -18,9 +20,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.mongodb.ReplicaSet;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
@@ -210,6 +214,59 @@ class CommitFaultsTest extends TableFixture {
     assertInstanceOf(Applied.class, otherKey.get());
   }
 
+  private KeyLock lock(String key, Deadline expiry) {
+    ReadKey address = new ReadKey(table.id(), Spaces.ITEMS, key(key));
+    return storage.lock(List.of(table.at()), List.of(address), expiry).orElseThrow();
+  }
+
+  private Batch batch(Change change) {
+    return new Batch(WriteId.fresh(), List.of(table.at()), List.of(change));
+  }
+
+  private Change overwrite(String key, Expectation expectation) {
+    return Change.put(table.id(), Spaces.ITEMS, key(key), expectation, Bytes.EMPTY);
+  }
+
+  /** Lets another server write a key after each transaction has begun by reading. */
+  private void overwriteAfterEachTransactionalRead(String key) {
+    StorageEngine other = otherServer();
+    onReply =
+        (command, reply) -> {
+          if (command.containsKey("startTransaction") && command.containsKey("find")) {
+            commit(other, overwrite(key, Expectation.any()));
+          }
+        };
+  }
+
+  @Test
+  @Tag("DDB-4")
+  void commitsAlthoughOtherServerKeepsWritingOneKey() {
+    overwriteAfterEachTransactionalRead("hot");
+    assertInstanceOf(
+        Applied.class, commit(storage, insert("a"), overwrite("hot", Expectation.any())));
+  }
+
+  @Test
+  @Tag("DDB-4")
+  void locksKeyThatOtherServerKeepsWriting() {
+    overwriteAfterEachTransactionalRead("hot");
+    try (KeyLock lock = lock("hot", deadline())) {
+      Change change = overwrite("hot", Expectation.unchanged(lock.entries().get(0)));
+      assertInstanceOf(Applied.class, lock.commit(batch(change)));
+    }
+  }
+
+  @Test
+  @Tag("DDB-4")
+  void releasesExpiredLockAndRejectsItsBatch() {
+    StorageEngine other = otherServer();
+    commit(storage, insert("warm"));
+    try (KeyLock lock = lock("a", Deadline.after(Duration.ofSeconds(3)))) {
+      assertInstanceOf(Applied.class, commit(other, insert("a")));
+      assertFalse(lock.commit(batch(insert("a"))) instanceof Applied);
+    }
+  }
+
   /** An index entry's key contains the item's key, and the encoding doubles each zero byte. */
   @Test
   void splitsCommandWithManyLongestKeys() {
@@ -248,5 +305,23 @@ class CommitFaultsTest extends TableFixture {
     assertNull(read("b", false, deadline()));
     assertThrows(
         TransientException.class, () -> read("a", true, shortDeadline()), "[DDB-12/read-barrier]");
+  }
+
+  /** The engine can fail a condition on a locked entry, without a commit that would confirm it. */
+  @Test
+  @Tag("slow")
+  @Tag("MONGO-4")
+  void locksOnlyEntriesThatMajorityHas() {
+    assumeTrue(cluster() == null, "the shards have one member each");
+    ReplicaSet replicas = closeLater(new ReplicaSet(2));
+    openWithTable(replicas.uri());
+    commit(storage, insert("a"));
+    replicas.secondary().admin("{configureFailPoint: 'stopReplProducer', mode: 'alwaysOn'}");
+    assertInstanceOf(
+        CommitOutcome.Unknown.class, begin(storage, shortDeadline(), insert("b")).join());
+    assertThrows(
+        TransientException.class,
+        () -> lock("b", Deadline.after(Duration.ofSeconds(5))),
+        "[DDB-12/lock-durable]");
   }
 }

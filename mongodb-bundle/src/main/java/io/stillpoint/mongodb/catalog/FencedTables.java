@@ -138,6 +138,13 @@ public final class FencedTables {
       TableRecord record,
       @Nullable String near,
       List<BsonDocument> statements) {
+    if (!transaction.markFenced(record.table().at())) {
+      // The stripe that it holds keeps the revision, and a second one could only cause a conflict.
+      if (!statements.isEmpty()) {
+        transaction.update(record.collection(), statements);
+      }
+      return;
+    }
     TableId table = record.table().id();
     String stripe = refusingStripes.get(table);
     if (stripe == null) {

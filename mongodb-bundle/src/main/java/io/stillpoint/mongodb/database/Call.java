@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.Deadline;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /**
  * The result of one SPI call whose work runs on another thread. The call can fail at any moment, at
@@ -38,6 +39,17 @@ public final class Call<T> {
   /** Returns the result, which fails only with a {@link StorageException}. */
   public CompletionStage<T> stage() {
     return result;
+  }
+
+  /** Runs an action, which must not block, if the call fails. */
+  public void onFailure(Consumer<Throwable> action) {
+    stage()
+        .whenComplete(
+            (value, failure) -> {
+              if (failure != null) {
+                action.accept(failure);
+              }
+            });
   }
 
   public synchronized boolean hasFailed() {

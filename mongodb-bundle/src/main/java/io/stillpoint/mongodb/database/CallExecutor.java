@@ -63,7 +63,11 @@ public final class CallExecutor implements Executor, AutoCloseable {
 
   /** Starts work on a worker thread. Does not block. */
   public <T> Call<T> start(Deadline deadline, Function<Call<T>, T> work) {
-    Call<T> call = register(deadline);
+    return start(register(deadline), work);
+  }
+
+  /** Starts the work of a {@linkplain #register registered} call. Does not block. */
+  public <T> Call<T> start(Call<T> call, Function<Call<T>, T> work) {
     try {
       execute(() -> perform(call, work));
     } catch (RejectedExecutionException e) {

@@ -7,9 +7,12 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableRevision;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -33,6 +36,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
   private final Deadline deadline;
   private final long number;
   private final List<Call<?>> calls = new ArrayList<>();
+  private final Set<TableRevision> fenced = new HashSet<>();
   private boolean open;
   private int commitAttempts;
 
@@ -57,6 +61,11 @@ public final class Transaction implements DocumentReader, AutoCloseable {
    */
   public boolean enlist(Call<?> call) {
     return !call.hasFailed() && calls.add(call);
+  }
+
+  /** Records that the transaction passes a table's fence. Returns false if it has done so. */
+  public boolean markFenced(TableRevision table) {
+    return fenced.add(table);
   }
 
   @Override

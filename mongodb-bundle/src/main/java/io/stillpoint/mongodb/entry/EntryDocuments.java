@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Documents;
 import io.stillpoint.support.segment.SegmentIndexer;
 import java.util.HexFormat;
@@ -106,6 +107,16 @@ public final class EntryDocuments {
               + "). Restore it or remove it.",
           e);
     }
+  }
+
+  /** Returns an update that leaves an entry as it is, but conflicts with its other writers. */
+  public static BsonDocument touch(String id) {
+    return document("q", document("_id", id), "u", document("$inc", document("c", 1L)));
+  }
+
+  /** Returns a reader that omits the entries' values. */
+  public static DocumentReader withoutValues(DocumentReader reader) {
+    return find -> reader.query(find.append("projection", document(VALUE, 0)));
   }
 
   /** Returns the size of an entry's key and value, as the SPI's limits count it. */

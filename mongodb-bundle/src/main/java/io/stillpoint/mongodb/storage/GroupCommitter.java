@@ -9,7 +9,6 @@ import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.api.storage.ReadKey;
-import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.StaleTableException;
@@ -17,10 +16,8 @@ import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
 /**
  * Commits concurrent batches for the same tables in one transaction, so that they share its round
@@ -51,14 +47,18 @@ final class GroupCommitter {
   private final Database database;
   private final FencedTables tables;
   private final RequestBatcher<Commit> batcher;
-  private final KeyQueues keyQueues = new KeyQueues();
+  private final KeyQueues keyQueues;
+  private final ContendedEntries contended;
   private final LongAdder transactions = new LongAdder();
   private final LongAdder batches = new LongAdder();
   private final LongAdder singleShardBatches = new LongAdder();
 
-  GroupCommitter(Database database, FencedTables tables) {
+  GroupCommitter(
+      Database database, FencedTables tables, KeyQueues keyQueues, ContendedEntries contended) {
     this.database = database;
     this.tables = tables;
+    this.keyQueues = keyQueues;
+    this.contended = contended;
     batcher =
         new RequestBatcher<>(GroupedRequest.GROUPS_IN_FLIGHT, database.calls(), this::execute);
   }
@@ -88,13 +88,16 @@ final class GroupCommitter {
 
   private void execute(List<Commit> group) {
     Deadline deadline = GroupedRequest.latestDeadline(group);
+    List<Change> changes = changes(group);
+    ContendedEntries.Claim claim = contended.claimFor(group.get(0).batch().tables(), changes);
     try {
       Map<Call<CommitOutcome>, CommitOutcome> outcomes =
           keyQueues.runInOrder(
-              changes(group).toList(),
+              changes,
               deadline,
               () ->
-                  database.transact(deadline, transaction -> apply(transaction, group, deadline)));
+                  database.transact(
+                      deadline, transaction -> apply(transaction, group, claim, deadline)));
       if (!outcomes.isEmpty()) {
         transactions.increment();
         batches.add(outcomes.size());
@@ -107,51 +110,32 @@ final class GroupCommitter {
   }
 
   private Map<Call<CommitOutcome>, CommitOutcome> apply(
-      Transaction transaction, List<Commit> group, Deadline deadline) {
+      Transaction transaction,
+      List<Commit> group,
+      ContendedEntries.Claim claim,
+      Deadline deadline) {
     List<Commit> live = group.stream().filter(commit -> transaction.enlist(commit.call())).toList();
     if (live.isEmpty()) {
       return Map.of();
     }
-    Map<TableId, WriteSet> writeSets = read(transaction, live, deadline);
+    claim.make(transaction, deadline);
+    WriteSets writeSets =
+        new WriteSets(transaction, tables, live.get(0).batch().tables(), changes(live), deadline);
     Map<Call<CommitOutcome>, CommitOutcome> outcomes = new LinkedHashMap<>();
     for (Commit commit : live) {
       try {
-        outcomes.put(commit.call(), evaluate(commit.batch(), writeSets));
+        outcomes.put(commit.call(), writeSets.evaluate(commit.batch()));
       } catch (InternalException e) {
         // The transaction restarts without this batch.
         commit.fail(e);
       }
     }
-    writeSets.values().forEach(writeSet -> writeSet.write(transaction, tables));
+    writeSets.write();
     return outcomes;
   }
 
-  private Map<TableId, WriteSet> read(
-      Transaction transaction, List<Commit> group, Deadline deadline) {
-    Map<TableId, WriteSet> writeSets = new HashMap<>();
-    for (TableRevision table : group.get(0).batch().tables()) {
-      List<Change> changes =
-          changes(group).filter(change -> change.table().equals(table.table())).toList();
-      writeSets.put(
-          table.table(), new WriteSet(transaction, tables.resolve(table, deadline), changes));
-    }
-    return writeSets;
-  }
-
-  private static Stream<Change> changes(List<Commit> group) {
-    return group.stream().flatMap(commit -> commit.batch().changes().stream());
-  }
-
-  private static CommitOutcome evaluate(Batch batch, Map<TableId, WriteSet> writeSets) {
-    CommitOutcome outcome =
-        batch.evaluate(change -> Lookups.require(writeSets, change.table()).current(change));
-    if (outcome instanceof CommitOutcome.Applied) {
-      batch
-          .changes()
-          .forEach(
-              change -> Lookups.require(writeSets, change.table()).apply(change, batch.writeId()));
-    }
-    return outcome;
+  private static List<Change> changes(List<Commit> group) {
+    return group.stream().flatMap(commit -> commit.batch().changes().stream()).toList();
   }
 
   List<Gauge> gauges() {

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Page;
@@ -67,6 +68,7 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   private final RangeReader ranges;
   private final SegmentIndexer segments;
   private final GroupCommitter committer;
+  private final KeyLocker locker;
   private final BulkLoader loader;
   private final SpaceSizeEstimator sizes;
 
@@ -94,7 +96,10 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
     points = new PointReader(database, tables);
     ranges = new RangeReader(database, tables);
     segments = new SegmentIndexer(instance, (table, space) -> buildSegmentIndex(table));
-    committer = new GroupCommitter(database, tables);
+    KeyQueues keyQueues = new KeyQueues();
+    ContendedEntries contended = new ContendedEntries(database, tables);
+    committer = new GroupCommitter(database, tables, keyQueues, contended);
+    locker = new KeyLocker(database, tables, keyQueues, contended, points);
     loader = new BulkLoader(database, tables);
     sizes = new SpaceSizeEstimator(database, tables);
   }
@@ -253,6 +258,11 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
       return CompletableFuture.failedStage(e);
     }
     return committer.submit(batch, deadline);
+  }
+
+  @Override
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    return Optional.of(locker.lock(tables, keys, limits(), deadline));
   }
 
   @Override

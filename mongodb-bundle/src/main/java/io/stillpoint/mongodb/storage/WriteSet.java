@@ -117,7 +117,7 @@ final class WriteSet {
         deletes.add(id);
       } else {
         // The entry exists, and was only read.
-        updates.add(touch(id), id, Bytes.EMPTY);
+        updates.add(EntryDocuments.touch(id), id, Bytes.EMPTY);
       }
     }
     List<List<BsonDocument>> chunks = updates.list();
@@ -129,10 +129,5 @@ final class WriteSet {
         .subList(1, chunks.size())
         .forEach(chunk -> transaction.update(record.collection(), chunk));
     transaction.delete(record.collection(), deletes);
-  }
-
-  /** Returns an update that leaves the entry as it is, but conflicts with its other writers. */
-  private static BsonDocument touch(String id) {
-    return document("q", document("_id", id), "u", document("$inc", document("c", 1L)));
   }
 }

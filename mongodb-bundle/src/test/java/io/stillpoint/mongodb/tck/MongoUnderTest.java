@@ -95,6 +95,11 @@ final class MongoUnderTest implements BackendUnderTest {
   }
 
   @Override
+  public boolean locksKeys() {
+    return true;
+  }
+
+  @Override
   public Opener opener() {
     return opener(Duration.ZERO);
   }

@@ -134,7 +134,12 @@ final class MongoMutants {
                 "checked present key not written",
                 COMMITS + "detectsDeleteOfCheckedKey",
                 "DDB-11/checked-key")
-            .edit(WRITE_SET, "updates.add(touch(id), id, Bytes.EMPTY);", ""),
+            .edit(WRITE_SET, "updates.add(EntryDocuments.touch(id), id, Bytes.EMPTY);", ""),
+        mutant(
+                "lock returns an entry that is not durable",
+                COMMITS + "locksOnlyEntriesThatMajorityHas",
+                "DDB-12/lock-durable")
+            .edit("storage/KeyLocker.java", "awaitDurable(entries);", ""),
         mutant(
                 "batch ignores its group's changes",
                 COMMITS + "groupsQueuedBatchesAndIsolatesTheirFailures",
