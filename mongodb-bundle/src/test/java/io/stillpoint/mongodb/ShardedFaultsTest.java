@@ -4,12 +4,22 @@ import io.stillpoint.fixtures.mongodb.ClusterClient;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** Repeats the tests of commits, the catalog and the segment index on a sharded cluster. */
+/**
+ * Repeats the tests of commits, queries, the catalog and the segment index on a sharded cluster.
+ */
 @Tag("sharded")
 @Tag("MONGO-7")
 class ShardedFaultsTest {
   @Nested
   class Commits extends CommitFaultsTest {
+    @Override
+    ClusterClient cluster() {
+      return ClusterClient.shared();
+    }
+  }
+
+  @Nested
+  class Queries extends QueryTest {
     @Override
     ClusterClient cluster() {
       return ClusterClient.shared();

@@ -96,8 +96,12 @@ class ShardedTest extends TableFixture {
   }
 
   private List<Entry> range(KeyRange range, int limit, Deadline deadline) {
+    return range(range, limit, true, deadline);
+  }
+
+  private List<Entry> range(KeyRange range, int limit, boolean consistent, Deadline deadline) {
     RangeRequest request =
-        new RangeRequest(table.at(), Spaces.ITEMS, range, limit, 1 << 30, Fetch.VALUES, true);
+        new RangeRequest(table.at(), Spaces.ITEMS, range, limit, 1 << 30, Fetch.VALUES, consistent);
     return Stages.await(storage.range(request, deadline)).entries();
   }
 
@@ -125,6 +129,7 @@ class ShardedTest extends TableFixture {
             assertInstanceOf(Applied.class, commit(storage, put(key, 1), put(key, 2), put(key, 3)));
             assertNotNull(read(key));
             assertEquals(4, range(partition(key), 10, deadline()).size());
+            assertEquals(4, range(partition(key), 10, false, deadline()).size());
           };
       MongoProcess.await(
           "calls ask one shard",
@@ -152,6 +157,31 @@ class ShardedTest extends TableFixture {
             .mapToLong(command -> command.getNumber("nreturned", new BsonInt32(0)).longValue())
             .sum();
     assertTrue(returned >= 1_000 && returned < 1_700, "[MONGO-6/scan-cost] " + returned);
+  }
+
+  /** A group of queries cannot hint, and the shard key's index would read the whole partition. */
+  @Test
+  void doesNotReadWholePartitionForShortQuery() {
+    List<String> keys = loadAndPickKeys();
+    storage.load(
+        table.at(),
+        Spaces.ITEMS,
+        IntStream.range(0, 3_000)
+            .mapToObj(
+                i -> SegmentIndexTest.entry(new EntryKey(Bytes.utf8("big"), Bytes.utf8("" + i))))
+            .toList(),
+        deadline());
+    for (int i = 0; i < 5; i++) {
+      // MongoDB caches the plan that suits a small partition.
+      range(partition(keys.get(0)), 2, false, deadline());
+    }
+    long examined =
+        profile(() -> assertEquals(2, range(partition("big"), 2, false, deadline()).size()))
+            .stream()
+            .flatMap(List::stream)
+            .mapToLong(each -> each.getNumber("keysExamined", new BsonInt32(0)).longValue())
+            .sum();
+    assertTrue(examined > 0 && examined < 300, "[MONGO-6/query-cost] " + examined);
   }
 
   private boolean hasSegmentIndex(String shard) {

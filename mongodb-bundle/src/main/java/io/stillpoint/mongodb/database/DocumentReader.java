@@ -21,8 +21,12 @@ public interface DocumentReader {
 
   /** Returns the document with an ID, if it exists. */
   default Optional<BsonDocument> findById(String collection, String id) {
-    return query(document("find", collection, "filter", document("_id", id))).documents().stream()
-        .findFirst();
+    return query(findCommand(collection, id)).documents().stream().findFirst();
+  }
+
+  /** Returns the command of {@link #findById}. */
+  static BsonDocument findCommand(String collection, String id) {
+    return document("find", collection, "filter", document("_id", id));
   }
 
   /** Returns the existing documents among the given IDs, keyed by ID. */

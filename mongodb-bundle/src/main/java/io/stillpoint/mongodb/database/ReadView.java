@@ -5,7 +5,11 @@ import static io.stillpoint.mongodb.database.Documents.document;
 import com.mongodb.client.ClientSession;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -98,14 +102,67 @@ public final class ReadView implements DocumentReader {
     if (needsShardBarriers && earliest == null) {
       passBarrier(command);
     }
+    command.put("readConcern", readConcern());
+    return database.inSession(session -> fetch(session, command));
+  }
+
+  /**
+   * Runs find commands for one collection as a single command, in their order. Not for a consistent
+   * view of a sharded cluster.
+   *
+   * @return all their documents by ID, or empty if those do not fit in one reply
+   */
+  public Optional<NavigableMap<String, BsonDocument>> queryTogether(List<BsonDocument> finds) {
+    if (needsShardBarriers) {
+      throw new IllegalStateException("a union of queries does not pass the shards' barriers");
+    }
+    BsonValue collection = finds.get(0).getString("find");
+    List<BsonDocument> pipeline = stages(finds.get(0));
+    for (BsonDocument find : finds.subList(1, finds.size())) {
+      pipeline.add(document("$unionWith", document("coll", collection, "pipeline", stages(find))));
+    }
+    BsonDocument command =
+        document(
+            "aggregate",
+            collection,
+            "pipeline",
+            pipeline,
+            "cursor",
+            document("batchSize", Integer.MAX_VALUE),
+            "readConcern",
+            readConcern());
+    QueryResult result =
+        database.inSession(session -> closeCursor(session, collection, find(session, command)));
+    NavigableMap<String, BsonDocument> found = new TreeMap<>();
+    result.documents().forEach(each -> found.put(Documents.id(each), each));
+    return result.isTruncated() ? Optional.empty() : Optional.of(found);
+  }
+
+  /** Translates a find command into a pipeline. A subpipeline cannot take an index hint. */
+  private static List<BsonDocument> stages(BsonDocument find) {
+    ShardKey.routeQuery(find);
+    List<BsonDocument> stages = new ArrayList<>();
+    stages.add(document("$match", find.getDocument("filter")));
+    if (find.containsKey("sort")) {
+      stages.add(document("$sort", find.getDocument("sort")));
+    }
+    if (find.containsKey("limit")) {
+      stages.add(document("$limit", find.getNumber("limit")));
+    }
+    if (find.containsKey("projection")) {
+      stages.add(document("$project", find.getDocument("projection")));
+    }
+    return stages;
+  }
+
+  private BsonDocument readConcern() {
     BsonDocument concern = document("level", "snapshot");
     if (time != null) {
       concern.put("atClusterTime", time);
     } else if (earliest != null) {
       concern.put("afterClusterTime", earliest);
     }
-    command.put("readConcern", concern);
-    return database.inSession(session -> fetch(session, command));
+    return concern;
   }
 
   private QueryResult fetch(ClientSession session, BsonDocument command) {
@@ -123,6 +180,10 @@ public final class ReadView implements DocumentReader {
               database.getMore(
                   session, document("getMore", result.cursorId(), "collection", collection)));
     }
+    return closeCursor(session, collection, result);
+  }
+
+  private QueryResult closeCursor(ClientSession session, BsonValue collection, QueryResult result) {
     if (result.isTruncated()) {
       // Callers resume after the last ID. Unlike a cursor, that survives a failover.
       database.run(

@@ -9,7 +9,9 @@ import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.QueryResult;
 import io.stillpoint.mongodb.database.ShardKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -82,9 +84,35 @@ public final class EntryScan {
    *     16 MiB
    */
   public List<Entry> next(DocumentReader reader, int maxEntries, long targetBytes) {
+    int limit = limit(maxEntries, targetBytes);
+    return advance(reader.query(command(limit)), limit);
+  }
+
+  /** Returns the number of entries to request for a chunk. */
+  public int limit(int maxEntries, long targetBytes) {
     long entriesThatFit = Math.min(maxEntries, targetBytes / entryBytes);
-    int limit = (int) Math.min(maxEntries, entriesThatFit + EXTRA_ENTRIES);
-    QueryResult result = reader.query(command(limit));
+    return (int) Math.min(maxEntries, entriesThatFit + EXTRA_ENTRIES);
+  }
+
+  /**
+   * Takes the first chunk from documents that were read at one instant. They must include the
+   * result of {@link #command}, and may include any others. The range must have no segment.
+   */
+  public List<Entry> selectFirst(NavigableMap<String, BsonDocument> documents, int limit) {
+    NavigableMap<String, BsonDocument> inRange =
+        range.isEmpty()
+            ? Collections.emptyNavigableMap()
+            : documents.subMap(
+                bounds.getString("$gte").getValue(),
+                true,
+                bounds.getString("$lt").getValue(),
+                false);
+    NavigableMap<String, BsonDocument> inOrder =
+        range.backwards() ? inRange.descendingMap() : inRange;
+    return advance(new QueryResult(inOrder.values().stream().limit(limit).toList(), 0), limit);
+  }
+
+  private List<Entry> advance(QueryResult result, int limit) {
     List<Entry> entries = new ArrayList<>(result.documents().size());
     long bytes = 0;
     for (BsonDocument stored : result.documents()) {
@@ -100,7 +128,8 @@ public final class EntryScan {
     return entries;
   }
 
-  private BsonDocument command(int limit) {
+  /** Returns the find command for the next chunk. */
+  public BsonDocument command(int limit) {
     BsonDocument filter = document("_id", bounds);
     if (range instanceof KeyRange.OfPartition) {
       ShardKey.restrictToPartition(collection, filter, bounds.getString("$gte").getValue());

@@ -66,6 +66,7 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   private final Orphans orphans;
   private final PointReader points;
   private final RangeReader ranges;
+  private final QueryReader queries;
   private final SegmentIndexer segments;
   private final GroupCommitter committer;
   private final KeyLocker locker;
@@ -95,6 +96,7 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
     orphans = new Orphans(database);
     points = new PointReader(database, tables);
     ranges = new RangeReader(database, tables);
+    queries = new QueryReader(database, tables, ranges);
     segments = new SegmentIndexer(instance, (table, space) -> buildSegmentIndex(table));
     KeyQueues keyQueues = new KeyQueues();
     ContendedEntries contended = new ContendedEntries(database, tables);
@@ -231,6 +233,9 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    if (queries.accepts(request)) {
+      return queries.submit(request, deadline).stage();
+    }
     return segments.read(
         request,
         deadline,

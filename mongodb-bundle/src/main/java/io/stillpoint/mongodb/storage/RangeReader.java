@@ -2,7 +2,6 @@ package io.stillpoint.mongodb.storage;
 
 import com.mongodb.MongoException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.TableId;
@@ -16,8 +15,6 @@ import io.stillpoint.mongodb.database.MongoErrors;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.mongodb.entry.EntryScan;
 import io.stillpoint.mongodb.entry.SegmentIndex;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -25,8 +22,6 @@ import java.util.function.Supplier;
 
 /** Reads pages of key ranges. Thread-safe. Use it on worker threads. */
 final class RangeReader {
-  private static final int MAX_CHUNK_ENTRIES = 16_384;
-
   private final Database database;
   private final FencedTables tables;
 
@@ -84,46 +79,50 @@ final class RangeReader {
                 scan(reader, record, request, indexed);
                 reader.findById(record.collection(), fence);
               });
-          List<Entry> entries = scan(view, record, request, indexed);
+          Page page = scan(view, record, request, indexed);
           tables.check(view, record, fence);
           record.requireSpace(request.space());
-          return Page.of(entries, request);
+          return page;
         });
   }
 
-  /** Reads at least one entry beyond the page, unless the range ends first. */
-  private List<Entry> scan(
+  private Page scan(
       DocumentReader reader, TableRecord record, RangeRequest request, boolean indexed) {
-    int slot =
-        Math.floorMod(
-            Objects.hash(record.collection(), request.space(), request.fetch()),
-            entrySizes.length());
-    int lastSize = entrySizes.get(slot);
-    EntryScan scan =
+    PageScan page = start(record, request);
+    if (indexed) {
+      page.scan().useSegmentIndex();
+    }
+    page.finish(reader);
+    noteEntryBytes(request, page);
+    return page.page();
+  }
+
+  /** Prepares to read a page. Does not block. */
+  PageScan start(TableRecord record, RangeRequest request) {
+    return new PageScan(
+        request,
         new EntryScan(
             record.collection(),
             request.space(),
             request.range(),
             request.fetch(),
-            lastSize == 0 ? EntryScan.DEFAULT_ENTRY_BYTES : lastSize,
-            "range");
-    if (indexed) {
-      scan.useSegmentIndex();
-    }
-    List<Entry> entries = new ArrayList<>();
-    long remainingBytes = request.maxBytes();
-    while (!scan.isExhausted()) {
-      int wanted = Math.min(MAX_CHUNK_ENTRIES, request.maxEntries() - entries.size()) + 1;
-      List<Entry> chunk = scan.next(reader, wanted, Math.max(0, remainingBytes));
-      entrySizes.set(slot, scan.entryBytes());
-      for (Entry entry : chunk) {
-        entries.add(entry);
-        if (entries.size() > request.maxEntries() || remainingBytes <= 0) {
-          return entries;
-        }
-        remainingBytes -= EntryDocuments.bytes(entry);
-      }
-    }
-    return entries;
+            entryBytes(request),
+            "range"));
+  }
+
+  /** Returns the expected size of a request's entries. Does not block. */
+  int entryBytes(RangeRequest request) {
+    int lastSize = entrySizes.get(slot(request));
+    return lastSize == 0 ? EntryScan.DEFAULT_ENTRY_BYTES : lastSize;
+  }
+
+  void noteEntryBytes(RangeRequest request, PageScan page) {
+    entrySizes.set(slot(request), page.scan().entryBytes());
+  }
+
+  private int slot(RangeRequest request) {
+    return Math.floorMod(
+        Objects.hash(request.table().table(), request.space(), request.fetch()),
+        entrySizes.length());
   }
 }

@@ -10,6 +10,7 @@ final class MongoMutants {
       CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
   private static final String ISOLATION = CONTRACT + "Isolation#isolatesItemsFromLaterWrites";
   private static final String COMMITS = "io.stillpoint.mongodb.CommitFaultsTest#";
+  private static final String QUERIES = "io.stillpoint.mongodb.QueryTest#";
   private static final String SNAPSHOT_FAULTS = "io.stillpoint.mongodb.SnapshotFaultsTest#";
   private static final String SHARDED = "io.stillpoint.mongodb.ShardedTest#";
   private static final String SNAPSHOT = "snapshot/MongoSnapshot.java";
@@ -140,6 +141,16 @@ final class MongoMutants {
                 COMMITS + "locksOnlyEntriesThatMajorityHas",
                 "DDB-12/lock-durable")
             .edit("storage/KeyLocker.java", "awaitDurable(entries);", ""),
+        mutant(
+                "grouped query ignores the fence",
+                QUERIES + "rejectsQueryAtOldRevision",
+                "DDB-5/grouped-query")
+            .edit("storage/QueryReader.java", "tables.check(documents.get(fence), record);", ""),
+        mutant(
+                "long query continues at a later instant",
+                QUERIES + "continuesLongPageAtSameInstant",
+                "DDB-11/resumed-query")
+            .edit("storage/QueryReader.java", "database, reply.time(),", "database, null,"),
         mutant(
                 "batch ignores its group's changes",
                 COMMITS + "groupsQueuedBatchesAndIsolatesTheirFailures",
