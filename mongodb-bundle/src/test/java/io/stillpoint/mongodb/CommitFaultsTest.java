@@ -26,6 +26,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.mongodb.ReplicaSet;
+import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.List;
@@ -162,6 +163,36 @@ class CommitFaultsTest extends TableFixture {
         "update",
         () -> commit(other, Change.delete(table.id(), Spaces.ITEMS, key("a"), Expectation.any())));
     assertCheckFails(Expectation.unchanged(read("a")));
+  }
+
+  private Change putIndexEntry() {
+    return Change.put(table.id(), Spaces.FIRST_INDEX, key("i"), Expectation.any(), Bytes.EMPTY);
+  }
+
+  private Change deleteIndexEntry() {
+    return Change.delete(table.id(), Spaces.FIRST_INDEX, key("i"), Expectation.any());
+  }
+
+  @Test
+  void deletesIndexEntryWithOneWrite() {
+    commit(storage, putIndexEntry());
+    List<String> sent = new CopyOnWriteArrayList<>();
+    onCommand = command -> sent.add(command.toJson());
+    assertInstanceOf(Applied.class, commit(storage, deleteIndexEntry()));
+    String id = EntryDocuments.id(Spaces.FIRST_INDEX, key("i"));
+    assertEquals(1, sent.stream().filter(command -> command.contains(id)).count(), sent::toString);
+  }
+
+  @Test
+  @Tag("DDB-11")
+  void deletesIndexEntryThatWasInsertedMeanwhile() {
+    StorageEngine other = otherServer();
+    beforeNext("delete", () -> commit(other, putIndexEntry()));
+    assertInstanceOf(Applied.class, commit(storage, deleteIndexEntry()));
+    assertEquals(
+        0,
+        collection().countDocuments(EntryDocuments.inSpace(Spaces.FIRST_INDEX)),
+        "[DDB-11/deleted-key]");
   }
 
   private void assertCheckFails(Expectation expectation) {

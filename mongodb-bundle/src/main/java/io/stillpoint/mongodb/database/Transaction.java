@@ -100,13 +100,16 @@ public final class Transaction implements DocumentReader, AutoCloseable {
         true);
   }
 
-  /** Deletes the existing documents among the given IDs. */
-  public void delete(String collection, List<String> ids) {
+  /** Deletes the existing documents among the given IDs, and returns their number. */
+  public int delete(String collection, List<String> ids) {
+    int deleted = 0;
     for (int from = 0; from < ids.size(); from += MAX_IDS_PER_QUERY) {
       List<String> chunk = ids.subList(from, Math.min(ids.size(), from + MAX_IDS_PER_QUERY));
       BsonDocument statement = document("q", document("_id", document("$in", chunk)), "limit", 0);
-      write("delete", collection, "deletes", List.of(statement), ShardKey::routeStatement);
+      deleted +=
+          write("delete", collection, "deletes", List.of(statement), ShardKey::routeStatement);
     }
+    return deleted;
   }
 
   private int write(

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Fetch;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.TableRecord;
@@ -104,16 +105,17 @@ final class WriteSet {
         });
     WriteChunks updates = new WriteChunks();
     List<String> deletes = new ArrayList<>();
+    Set<String> presumed = presumedPresent();
     for (String id : written) {
       Entry entry = changed.get(id);
       if (entry != null) {
         updates.add(Transaction.upsert(EntryDocuments.encode(id, entry)), id, entry.value());
-      } else if (!stored.containsKey(id)) {
-        // Absent, or deleted without being read. Deleting nothing would not cause a conflict.
-        updates.add(Transaction.upsert(document("_id", id)), id, Bytes.EMPTY);
+      } else if (!stored.containsKey(id) && !presumed.contains(id)) {
+        // Absent, or deleted without being read.
+        addPlaceholder(updates, id);
         deletes.add(id);
       } else if (changed.containsKey(id)) {
-        // A batch has deleted an entry that is known to exist.
+        // A batch has deleted an entry that is known or presumed to exist.
         deletes.add(id);
       } else {
         // The entry exists, and was only read.
@@ -128,6 +130,31 @@ final class WriteSet {
     chunks
         .subList(1, chunks.size())
         .forEach(chunk -> transaction.update(record.collection(), chunk));
-    transaction.delete(record.collection(), deletes);
+    if (transaction.delete(record.collection(), deletes) < deletes.size() && !presumed.isEmpty()) {
+      // The count does not tell which entry was absent.
+      WriteChunks placeholders = new WriteChunks();
+      presumed.forEach(id -> addPlaceholder(placeholders, id));
+      placeholders.list().forEach(chunk -> transaction.update(record.collection(), chunk));
+      transaction.delete(record.collection(), List.copyOf(presumed));
+    }
+  }
+
+  /** Returns the index entries to delete. They nearly always exist, so they need no placeholder. */
+  private Set<String> presumedPresent() {
+    Set<String> presumed = new HashSet<>();
+    ids.forEach(
+        (change, id) -> {
+          if (Spaces.isIndex(change.space())
+              && changed.containsKey(id)
+              && changed.get(id) == null) {
+            presumed.add(id);
+          }
+        });
+    return presumed;
+  }
+
+  /** Creates a document for a delete to remove, because deleting nothing causes no conflict. */
+  private static void addPlaceholder(WriteChunks updates, String id) {
+    updates.add(Transaction.upsert(document("_id", id)), id, Bytes.EMPTY);
   }
 }

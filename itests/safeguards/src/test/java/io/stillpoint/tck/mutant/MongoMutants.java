@@ -127,10 +127,12 @@ final class MongoMutants {
                 "checked absent key not written",
                 COMMITS + "detectsInsertOfCheckedKey",
                 "DDB-11/checked-key")
-            .edit(
-                WRITE_SET,
-                "updates.add(Transaction.upsert(document(\"_id\", id)), id, Bytes.EMPTY);",
-                ""),
+            .edit(WRITE_SET, "addPlaceholder(updates, id);", ""),
+        mutant(
+                "absent index entry deleted without a conflict",
+                COMMITS + "deletesIndexEntryThatWasInsertedMeanwhile",
+                "DDB-11/deleted-key")
+            .edit(WRITE_SET, "!presumed.isEmpty()", "false"),
         mutant(
                 "checked present key not written",
                 COMMITS + "detectsDeleteOfCheckedKey",
