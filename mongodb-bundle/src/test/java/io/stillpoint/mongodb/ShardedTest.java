@@ -26,6 +26,7 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.RangeRequest;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
@@ -37,12 +38,14 @@ import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -145,6 +148,152 @@ class ShardedTest extends TableFixture {
       cluster.moveHalfOfChunk(cluster.namespaces(database).get(0), new Random(seed));
     }
     awaitUseOfOneShard(keys);
+  }
+
+  private static EntryKey outboxKey(String item) {
+    return new EntryKey(Bytes.utf8("outbox"), Bytes.utf8(item));
+  }
+
+  /** Returns the change record that the engine commits with a write to a table with a stream. */
+  private Change recordOf(String item) {
+    return Change.put(table.id(), Spaces.PENDING, outboxKey(item), Expectation.any(), Bytes.EMPTY)
+        .ownedBy(key(item));
+  }
+
+  /** The engine checks that an item that it inserts has no deletion note. */
+  private Change checkNoteOf(String item) {
+    return Change.check(table.id(), Spaces.STREAM, key("note" + item), Expectation.absent())
+        .ownedBy(key(item));
+  }
+
+  private CommitOutcome insertWithStream(String item) {
+    return commit(storage, insert(item), recordOf(item), checkNoteOf(item));
+  }
+
+  private List<Entry> outbox() {
+    RangeRequest request =
+        new RangeRequest(
+            table.at(), Spaces.PENDING, partition("outbox"), 100, 1 << 20, Fetch.VALUES, true);
+    return Stages.await(storage.range(request, deadline())).entries();
+  }
+
+  private long shardsWithOutboxEntries(String collection) {
+    return cluster.shards().stream()
+        .map(shard -> onShard(shard).getCollection(collection))
+        .filter(part -> part.countDocuments(EntryDocuments.inSpace(Spaces.PENDING)) > 0)
+        .count();
+  }
+
+  @Test
+  void commitsPutWithStreamOnOneShard() {
+    awaitUseOfOneShard(loadAndPickKeys());
+    for (int i = 0; i < 8; i++) {
+      String item = "new" + i;
+      long participants =
+          profile(() -> assertInstanceOf(Applied.class, insertWithStream(item))).stream()
+              .filter(log -> log.stream().anyMatch(each -> each.toJson().contains("txnNumber")))
+              .count();
+      assertEquals(1, participants, "[MONGO-6/stream-put]");
+    }
+  }
+
+  @Test
+  void readsAndDeletesOutboxOnAllShards() {
+    assertDrainsOutbox(tableCollections().get(0), cluster.shards().size());
+  }
+
+  private void assertDrainsOutbox(String collection, int shardsWithEntries) {
+    List<String> items = IntStream.range(10, 34).mapToObj(i -> "item" + i).toList();
+    items.forEach(item -> assertInstanceOf(Applied.class, insertWithStream(item)));
+    assertEquals(shardsWithEntries, shardsWithOutboxEntries(collection));
+    cluster.moveHalfOfChunk(database + "." + collection, new Random(1));
+    List<Entry> entries = outbox();
+    assertEquals(
+        items.stream().map(ShardedTest::outboxKey).toList(),
+        entries.stream().map(Entry::key).toList(),
+        "[MONGO-7/whole-outbox]");
+    List<ReadKey> keys =
+        entries.stream()
+            .map(entry -> new ReadKey(table.id(), Spaces.PENDING, entry.key()))
+            .toList();
+    assertEquals(entries, Stages.await(storage.read(List.of(table.at()), keys, true, deadline())));
+
+    Change[] deletes =
+        entries.stream()
+            .map(
+                entry ->
+                    Change.delete(
+                            table.id(), Spaces.PENDING, entry.key(), Expectation.unchanged(entry))
+                        .ownedBy(key("head")))
+            .toArray(Change[]::new);
+    assertInstanceOf(Applied.class, commit(storage, deletes[0]));
+    assertInstanceOf(CommitOutcome.Mismatch.class, commit(storage, deletes));
+    assertEquals(entries.subList(1, entries.size()), outbox());
+    assertInstanceOf(
+        Applied.class, commit(storage, Arrays.copyOfRange(deletes, 1, deletes.length)));
+    assertEquals(List.of(), outbox());
+  }
+
+  /** The other server inserts and deletes the item, and so leaves a deletion note. */
+  @Test
+  void detectsEntryThatItsOwnerGuards() {
+    StorageEngine other = otherServer();
+    Consumer<String> leaveNote =
+        item -> {
+          commit(other, insert(item));
+          commit(
+              other,
+              Change.delete(table.id(), Spaces.ITEMS, key(item), Expectation.any()),
+              Change.put(
+                  table.id(), Spaces.STREAM, key("note" + item), Expectation.any(), Bytes.EMPTY));
+        };
+    leaveNote.accept("before");
+    assertInstanceOf(
+        CommitOutcome.Mismatch.class, insertWithStream("before"), "[MONGO-7/guarded-check]");
+    beforeNext("update", () -> leaveNote.accept("during"));
+    assertInstanceOf(CommitOutcome.Mismatch.class, insertWithStream("during"));
+  }
+
+  private MongoCollection<BsonDocument> catalog() {
+    return direct().getCollection("catalog", BsonDocument.class);
+  }
+
+  private int layout() {
+    return catalog()
+        .find(BsonDocument.parse("{_id: 'layout'}"))
+        .first()
+        .getInt32("value")
+        .getValue();
+  }
+
+  /** Such a bundle reads only layouts 1 and 2, and compares the fence with the plain revision. */
+  @Test
+  void keepsBundleOfLayout2FromTableWithSpreadOutbox() {
+    otherServer();
+    assertEquals(3, layout());
+    table = storage.alter(table.id(), 1, Bytes.EMPTY, table.spaces(), deadline());
+    assertEquals(0, collection().countDocuments(BsonDocument.parse("{revision: {$gt: 0}}")));
+  }
+
+  @Test
+  void keepsFormatOfTableFromLayout2() {
+    NewTable old = secondTable();
+    String collection = "t_" + "0".repeat(32) + "_" + "0".repeat(16) + "_s";
+    catalog().replaceOne(BsonDocument.parse("{_id: 'layout'}"), BsonDocument.parse("{value: 2}"));
+    catalog()
+        .insertOne(
+            BsonDocument.parse(
+                "{_id: 'new:%s', value: {collection: '%s', dropAt: %d}}"
+                    .formatted(old.id(), collection, Long.MAX_VALUE)));
+    storage = otherServer();
+    table = storage.create(old, deadline());
+    assertDrainsOutbox(collection, 1);
+    assertEquals(2, layout());
+    assertEquals(
+        0,
+        direct()
+            .getCollection(collection)
+            .countDocuments(BsonDocument.parse("{revision: {$lt: 1}}")));
   }
 
   @Test

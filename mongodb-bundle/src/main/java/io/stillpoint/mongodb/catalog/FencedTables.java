@@ -2,13 +2,17 @@ package io.stillpoint.mongodb.catalog;
 
 import com.mongodb.MongoException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
+import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,16 +56,41 @@ public final class FencedTables {
    * have the same result should share a group. Does not block.
    */
   public String commonShard(Stream<ReadKey> keys) {
+    return common(keys.map(this::shardOf));
+  }
+
+  /** Like {@link #commonShard(Stream)}, for the shard that a batch writes. */
+  public String commonShard(Batch batch) {
+    return common(batch.changes().stream().map(this::shardOf));
+  }
+
+  private String common(Stream<String> shards) {
     return database.isSharded()
-        ? keys.map(this::shardOf)
-            .reduce((a, b) -> a.equals(b) ? a : Placement.ANY_SHARD)
-            .orElse(Placement.ANY_SHARD)
+        ? shards.reduce((a, b) -> a.equals(b) ? a : Placement.ANY_SHARD).orElse(Placement.ANY_SHARD)
         : Placement.ANY_SHARD;
+  }
+
+  private String shardOf(Change change) {
+    TableRecord record = cache.get(change.table());
+    boolean followsOwner =
+        record != null
+            && (record.letsOwnerGuard(change)
+                || (isSpread(record, change.space()) && change.kind() == Change.Kind.PUT));
+    return shardOf(
+        followsOwner
+            ? new ReadKey(change.table(), Spaces.ITEMS, change.owner())
+            : new ReadKey(change.table(), change.space(), change.key()));
   }
 
   private String shardOf(ReadKey key) {
     TableRecord record = cache.get(key.table());
-    return record == null ? Placement.ANY_SHARD : placements.of(record).shardOf(key);
+    return record == null || isSpread(record, key.space())
+        ? Placement.ANY_SHARD
+        : placements.of(record).shardOf(key);
+  }
+
+  private static boolean isSpread(TableRecord record, int space) {
+    return space == Spaces.PENDING && ShardKey.spreadsOutbox(record.collection());
   }
 
   /**

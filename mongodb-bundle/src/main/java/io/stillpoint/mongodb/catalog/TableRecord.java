@@ -5,10 +5,14 @@ import static io.stillpoint.mongodb.database.Documents.document;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
+import io.stillpoint.mongodb.database.ShardKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -33,7 +37,7 @@ import org.bson.BsonInt32;
 public record TableRecord(
     StoredTable table, String collection, int stripes, Set<Integer> removedSpaces, long dropAt) {
   /** Matches the names that this backend gives to table collections. */
-  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}(_s)?");
+  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}(_s|_o_s)?");
 
   static String newCollectionName(TableId table) {
     return "t_"
@@ -61,6 +65,18 @@ public record TableRecord(
 
   public boolean isDeleting() {
     return table.state() == TableState.DELETING;
+  }
+
+  /**
+   * Returns whether a change only checks that an entry is absent, and may rely on its owner to keep
+   * it so. The engine adds such a check to each insert into a table with a change log.
+   */
+  public boolean letsOwnerGuard(Change change) {
+    return ShardKey.spreadsOutbox(collection)
+        && change.kind() == Change.Kind.CHECK
+        && change.expectation().equals(Expectation.absent())
+        && !Spaces.isDerived(change.space())
+        && !change.owner().equals(change.key());
   }
 
   /** Throws {@link InternalException} unless the table has the space. */

@@ -40,6 +40,9 @@ public final class DatabaseMonitor {
   /** Marks a database that may have sharded tables, of which one replica set has only a part. */
   private static final int SHARDED_LAYOUT_VERSION = 2;
 
+  /** Marks a sharded database that may have tables whose outbox is spread over the shards. */
+  private static final int SPREAD_OUTBOX_LAYOUT_VERSION = 3;
+
   private static final String HISTORY_WINDOW = "minSnapshotHistoryWindowInSeconds";
 
   private final Database database;
@@ -124,19 +127,31 @@ public final class DatabaseMonitor {
             .putIfAbsent(Database.LAYOUT, new BsonInt32(LAYOUT_VERSION), deadline)
             .asNumber()
             .intValue();
-    if (version != LAYOUT_VERSION && version != SHARDED_LAYOUT_VERSION) {
+    if (version < LAYOUT_VERSION || version > SPREAD_OUTBOX_LAYOUT_VERSION) {
       throw unsupported("it has layout version " + version + ". Install a newer mongodb bundle.");
     }
     if (database.isSharded()) {
       // Has no effect, except that it fails if the user could not create tables later.
       database.runAdmin(null, document("enableSharding", address.database()), deadline);
-      BsonDocument layout =
-          Transaction.upsert(document("_id", Database.LAYOUT, "value", SHARDED_LAYOUT_VERSION));
+      BsonDocument layout = raiseLayout(SHARDED_LAYOUT_VERSION);
       database.write(document("update", Database.CATALOG, "updates", List.of(layout)), deadline);
-    } else if (version == SHARDED_LAYOUT_VERSION) {
+    } else if (version >= SHARDED_LAYOUT_VERSION) {
       throw unsupported(
           "it belongs to a sharded cluster. Set uri to that cluster's mongos routers.");
     }
+  }
+
+  /**
+   * Returns the catalog update that goes with such a table's creation. Until the first one, an
+   * older bundle can still open the database.
+   */
+  public static BsonDocument raiseLayoutForSpreadOutbox() {
+    return raiseLayout(SPREAD_OUTBOX_LAYOUT_VERSION);
+  }
+
+  private static BsonDocument raiseLayout(int version) {
+    return document(
+        "q", document("_id", Database.LAYOUT), "u", document("$max", document("value", version)));
   }
 
   private UnsupportedException unsupported(String reason) {

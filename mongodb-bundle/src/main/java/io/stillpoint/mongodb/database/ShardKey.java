@@ -19,12 +19,21 @@ import org.bson.BsonValue;
  * The field by which a sharded cluster distributes a table's documents (MONGO-6). It is a checksum
  * of the partition key in the document's ID, so MongoDB cannot separate the entries of a partition.
  * The checksum is stored and must not change.
+ *
+ * <p>A table's outbox is one partition, which would make each write to a table with a change log
+ * span two shards. An outbox entry therefore has the field of its owner, and a query for it asks
+ * all shards. Only tables from before layout version 3 keep the outbox on one shard.
  */
 public final class ShardKey {
   public static final String FIELD = "p";
 
   /** Ends the name of each collection whose documents have the field. */
-  public static final String COLLECTION_SUFFIX = "_s";
+  private static final String SHARDED_SUFFIX = "_s";
+
+  /** Ends the name of each new sharded collection: it places outbox entries with their owners. */
+  public static final String COLLECTION_SUFFIX = "_o" + SHARDED_SUFFIX;
+
+  private static final String OUTBOX = HexFormat.of().toHexDigits(Spaces.PENDING);
 
   private static final String TOKENS = HexFormat.of().toHexDigits(Spaces.TOKENS);
 
@@ -34,7 +43,22 @@ public final class ShardKey {
   private ShardKey() {}
 
   public static boolean isUsedBy(String collection) {
+    return collection.endsWith(SHARDED_SUFFIX);
+  }
+
+  /** Returns whether a collection places its outbox entries with their owners. */
+  public static boolean spreadsOutbox(String collection) {
     return collection.endsWith(COLLECTION_SUFFIX);
+  }
+
+  /** Returns whether a document's ID does not determine its shard. */
+  public static boolean isPlacedWithOwner(String collection, String id) {
+    return spreadsOutbox(collection) && id.startsWith(OUTBOX);
+  }
+
+  /** Returns the field's value for a document that is placed by its ID, or with that document. */
+  public static BsonInt32 valueFor(String id) {
+    return new BsonInt32(of(id));
   }
 
   /**
@@ -75,44 +99,53 @@ public final class ShardKey {
     }
   }
 
-  /** Adds the field to a document, or to a filter whose {@code _id} is a value or a list. */
-  static void addTo(BsonDocument target) {
-    BsonValue id = target.get("_id");
+  /** Adds the field to a document that lacks it. */
+  static void addTo(BsonDocument document) {
+    document.putIfAbsent(FIELD, valueFor(Documents.id(document)));
+  }
+
+  /** Adds the field to a filter whose {@code _id} is a value or a list, if those determine it. */
+  private static void restrictToIds(String collection, BsonDocument filter) {
+    BsonValue id = filter.get("_id");
     if (id != null && id.isString()) {
-      target.put(FIELD, new BsonInt32(of(id.asString().getValue())));
+      if (!isPlacedWithOwner(collection, id.asString().getValue())) {
+        addTo(filter);
+      }
     } else if (id != null && id.asDocument().containsKey("$in")) {
-      List<Integer> keys =
-          id.asDocument().getArray("$in").stream()
-              .map(each -> of(each.asString().getValue()))
-              .distinct()
-              .toList();
-      target.put(FIELD, document("$in", keys));
+      List<String> ids =
+          id.asDocument().getArray("$in").stream().map(each -> each.asString().getValue()).toList();
+      if (ids.stream().noneMatch(each -> isPlacedWithOwner(collection, each))) {
+        filter.put(FIELD, document("$in", ids.stream().map(ShardKey::of).distinct().toList()));
+      }
     }
   }
 
   /** Sends a filter to one shard, given that it selects only the partition of an entry ID. */
   public static void restrictToPartition(String collection, BsonDocument filter, String id) {
-    if (isUsedBy(collection) && !isPlacedAlone(id)) {
-      filter.put(FIELD, new BsonInt32(of(id)));
+    if (isUsedBy(collection) && !isPlacedAlone(id) && !isPlacedWithOwner(collection, id)) {
+      filter.put(FIELD, valueFor(id));
     }
   }
 
   /** Lets a router send a find command to the right shards. Returns false if it must ask all. */
   static boolean routeQuery(BsonDocument find) {
-    return !isUsedBy(find.getString("find").getValue()) || route(find, "filter");
+    String collection = find.getString("find").getValue();
+    return !isUsedBy(collection) || route(collection, find, "filter");
   }
 
   /** Lets a router send an update or delete statement to the right shards. */
-  static void routeStatement(BsonDocument statement) {
-    route(statement, "q");
-    if (statement.isDocument("u")) {
-      addTo(statement.getDocument("u"));
+  static void routeStatement(String collection, BsonDocument statement) {
+    if (statement.isDocument("u") && statement.getDocument("u").containsKey("_id")) {
+      BsonDocument replacement = statement.getDocument("u");
+      addTo(replacement);
+      statement.getDocument("q").put(FIELD, Documents.field(replacement, FIELD));
     }
+    route(collection, statement, "q");
   }
 
-  private static boolean route(BsonDocument command, String filterName) {
+  private static boolean route(String collection, BsonDocument command, String filterName) {
     BsonDocument filter = command.getDocument(filterName, document());
-    addTo(filter);
+    restrictToIds(collection, filter);
     if (filter.containsKey(FIELD)) {
       // The shard key's own index would read the whole partition.
       command.putIfAbsent("hint", document("_id", 1));

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public final class Transaction implements DocumentReader, AutoCloseable {
 
   /** Tells another router which shard knows the outcome. Null on a replica set. */
   private @Nullable BsonValue recoveryToken;
+
+  /** The cluster time in the latest reply, which does not precede the transaction's snapshot. */
+  private @Nullable BsonTimestamp clusterTime;
 
   Transaction(Database database, ClientSession session, Deadline deadline) {
     this.database = database;
@@ -75,6 +79,14 @@ public final class Transaction implements DocumentReader, AutoCloseable {
   }
 
   /**
+   * Returns a reader that sees at least the commits that this transaction sees. Once the
+   * transaction has begun, the shards that the reader asks do not take part in its commit.
+   */
+  public DocumentReader readerOutside() {
+    return clusterTime == null ? this : new ReadView(database, clusterTime, null, deadline);
+  }
+
+  /**
    * Inserts documents, creating the collection if necessary. A duplicate ID ends the transaction.
    */
   public void insert(String collection, List<BsonDocument> documents) {
@@ -86,7 +98,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
    * inserted.
    */
   public int update(String collection, List<BsonDocument> statements) {
-    return write("update", collection, "updates", statements, ShardKey::routeStatement);
+    return write("update", collection, "updates", statements, routerFor(collection));
   }
 
   /** Returns a statement for {@link #update} that inserts or replaces a document. */
@@ -106,10 +118,13 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     for (int from = 0; from < ids.size(); from += MAX_IDS_PER_QUERY) {
       List<String> chunk = ids.subList(from, Math.min(ids.size(), from + MAX_IDS_PER_QUERY));
       BsonDocument statement = document("q", document("_id", document("$in", chunk)), "limit", 0);
-      deleted +=
-          write("delete", collection, "deletes", List.of(statement), ShardKey::routeStatement);
+      deleted += write("delete", collection, "deletes", List.of(statement), routerFor(collection));
     }
     return deleted;
+  }
+
+  private static Consumer<BsonDocument> routerFor(String collection) {
+    return statement -> ShardKey.routeStatement(collection, statement);
   }
 
   private int write(
@@ -135,6 +150,8 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     }
     BsonDocument reply = database.run(session, identified(command), deadline);
     recoveryToken = reply.get("recoveryToken", recoveryToken);
+    clusterTime =
+        reply.getDocument("$clusterTime", document()).getTimestamp("clusterTime", clusterTime);
     return reply;
   }
 

@@ -8,7 +8,6 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
-import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.StaleTableException;
@@ -67,10 +66,7 @@ final class GroupCommitter {
   CompletionStage<CommitOutcome> submit(Batch batch, Deadline deadline) {
     Call<CommitOutcome> call = database.calls().register(deadline);
     long bytes = batch.bytes() + batch.changes().size() * CHANGE_OVERHEAD_BYTES;
-    String shard =
-        tables.commonShard(
-            batch.changes().stream()
-                .map(change -> new ReadKey(change.table(), change.space(), change.key())));
+    String shard = tables.commonShard(batch);
     Scope scope = new Scope(Set.copyOf(batch.tables()), bytes >= LARGE_BATCH_BYTES, shard);
     batcher.submit(new Commit(scope, batch, bytes, call));
     return call.stage().exceptionally(GroupCommitter::toOutcome);

@@ -12,6 +12,8 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.TableRecord;
+import io.stillpoint.mongodb.database.Documents;
+import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,18 +48,53 @@ final class WriteSet {
   /** The result of the batches applied so far. A null value is a deletion. */
   private final Map<String, Entry> changed = new HashMap<>();
 
+  /** The IDs of the entries that the batches depend on, and that the transaction must write. */
+  private final Set<String> needed = new HashSet<>();
+
+  /** The shard key of each entry that its ID does not place. */
+  private final Map<String, BsonValue> shardKeys = new HashMap<>();
+
   /** Reads the entries that the changes need. Unconditional writes need none. */
   WriteSet(Transaction transaction, TableRecord record, List<Change> changes) {
     this.record = record;
-    Set<String> needed = new HashSet<>();
+    List<Change> guarded = new ArrayList<>();
     for (Change change : changes) {
       String id = EntryDocuments.id(change.space(), change.key());
       ids.put(change, id);
-      if (readsEntry(change)) {
+      boolean placedWithOwner = ShardKey.isPlacedWithOwner(record.collection(), id);
+      if (placedWithOwner) {
+        shardKeys.put(id, ShardKey.valueFor(ownerId(change)));
+      }
+      if (record.letsOwnerGuard(change)) {
+        guarded.add(change);
+      } else if (readsEntry(change) || (placedWithOwner && change.kind() != Change.Kind.PUT)) {
         needed.add(id);
       }
     }
-    stored = transaction.findByIds(record.collection(), needed);
+    stored = new HashMap<>(transaction.findByIds(record.collection(), needed));
+    readGuarded(transaction, guarded);
+    // A consumer of the outbox does not know the owners.
+    shardKeys.replaceAll((id, key) -> stored.getOrDefault(id, document()).get(ShardKey.FIELD, key));
+  }
+
+  /**
+   * Keeps checks for absence from adding their shards to the transaction. Only a batch that changes
+   * the {@linkplain Change#owner owner} can put such an entry. If this transaction writes the
+   * owner, an entry that was absent after the transaction began is absent when it commits.
+   */
+  private void readGuarded(Transaction transaction, List<Change> checks) {
+    Set<String> guarded = new HashSet<>();
+    Set<String> ordinary = new HashSet<>();
+    for (Change check : checks) {
+      (needed.contains(ownerId(check)) ? guarded : ordinary).add(ids.get(check));
+    }
+    ordinary.addAll(transaction.readerOutside().findByIds(record.collection(), guarded).keySet());
+    stored.putAll(transaction.findByIds(record.collection(), ordinary));
+    needed.addAll(ordinary);
+  }
+
+  private static String ownerId(Change change) {
+    return EntryDocuments.id(Spaces.ITEMS, change.owner());
   }
 
   private static boolean readsEntry(Change change) {
@@ -97,19 +135,15 @@ final class WriteSet {
   void write(Transaction transaction, FencedTables tables) {
     // A common order means that of two conflicting transactions, usually only one has to restart.
     NavigableSet<String> written = new TreeSet<>(changed.keySet());
-    ids.forEach(
-        (change, id) -> {
-          if (readsEntry(change)) {
-            written.add(id);
-          }
-        });
+    written.addAll(needed);
     WriteChunks updates = new WriteChunks();
     List<String> deletes = new ArrayList<>();
     Set<String> presumed = presumedPresent();
     for (String id : written) {
       Entry entry = changed.get(id);
       if (entry != null) {
-        updates.add(Transaction.upsert(EntryDocuments.encode(id, entry)), id, entry.value());
+        updates.add(
+            Transaction.upsert(placed(EntryDocuments.encode(id, entry))), id, entry.value());
       } else if (!stored.containsKey(id) && !presumed.contains(id)) {
         // Absent, or deleted without being read.
         addPlaceholder(updates, id);
@@ -119,7 +153,7 @@ final class WriteSet {
         deletes.add(id);
       } else {
         // The entry exists, and was only read.
-        updates.add(EntryDocuments.touch(id), id, Bytes.EMPTY);
+        updates.add(touch(id), id, Bytes.EMPTY);
       }
     }
     List<List<BsonDocument>> chunks = updates.list();
@@ -154,7 +188,21 @@ final class WriteSet {
   }
 
   /** Creates a document for a delete to remove, because deleting nothing causes no conflict. */
-  private static void addPlaceholder(WriteChunks updates, String id) {
-    updates.add(Transaction.upsert(document("_id", id)), id, Bytes.EMPTY);
+  private void addPlaceholder(WriteChunks updates, String id) {
+    updates.add(Transaction.upsert(placed(document("_id", id))), id, Bytes.EMPTY);
+  }
+
+  private BsonDocument touch(String id) {
+    BsonDocument statement = EntryDocuments.touch(id);
+    statement.put("q", placed(statement.getDocument("q")));
+    return statement;
+  }
+
+  /**
+   * Adds the shard key to a document or filter, if the transaction cannot derive it from the ID.
+   */
+  private BsonDocument placed(BsonDocument target) {
+    BsonValue key = shardKeys.get(Documents.id(target));
+    return key == null ? target : target.append(ShardKey.FIELD, key);
   }
 }

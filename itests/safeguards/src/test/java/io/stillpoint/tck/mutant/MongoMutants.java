@@ -89,6 +89,19 @@ final class MongoMutants {
                 SHARDED + "learnsOutcomeOfCommitFromOtherRouter",
                 "MONGO-7/other-router")
             .edit("database/Transaction.java", "recoveryToken != null", "false"),
+        mutant(
+                "outbox read from one shard",
+                SHARDED + "readsAndDeletesOutboxOnAllShards",
+                "MONGO-7/whole-outbox")
+            .edit("database/ShardKey.java", "&& !isPlacedWithOwner(collection, id)", ""),
+        mutant(
+                "guarded entry taken for absent",
+                SHARDED + "detectsEntryThatItsOwnerGuards",
+                "MONGO-7/guarded-check")
+            .edit(
+                WRITE_SET,
+                "findByIds(record.collection(), guarded)",
+                "findByIds(\"none\", guarded)"),
         mutant("abort after commit", SHARDED + "neverAbortsAfterSendingCommit", "MONGO-7/no-abort")
             .edit("database/Transaction.java", "commitAttempts == 0", "true"),
         mutant(
@@ -137,7 +150,7 @@ final class MongoMutants {
                 "checked present key not written",
                 COMMITS + "detectsDeleteOfCheckedKey",
                 "DDB-11/checked-key")
-            .edit(WRITE_SET, "updates.add(EntryDocuments.touch(id), id, Bytes.EMPTY);", ""),
+            .edit(WRITE_SET, "updates.add(touch(id), id, Bytes.EMPTY);", ""),
         mutant(
                 "lock returns an entry that is not durable",
                 COMMITS + "locksOnlyEntriesThatMajorityHas",
