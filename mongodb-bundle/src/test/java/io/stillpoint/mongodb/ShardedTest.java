@@ -42,9 +42,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
@@ -148,6 +150,28 @@ class ShardedTest extends TableFixture {
       cluster.moveHalfOfChunk(cluster.namespaces(database).get(0), new Random(seed));
     }
     awaitUseOfOneShard(keys);
+  }
+
+  /** One in two of these batches would stay on one shard, and must not form a group of its own. */
+  @Test
+  void commitsQueuedCrossShardBatchesInLargeGroup() {
+    awaitUseOfOneShard(loadAndPickKeys());
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    AtomicInteger commits = new AtomicInteger();
+    onCommand =
+        command -> {
+          if (command.containsKey(COMMIT)) {
+            commits.incrementAndGet();
+            queued.join();
+          }
+        };
+    var outcomes =
+        IntStream.range(0, 300)
+            .mapToObj(i -> begin(storage, deadline(), insert("a" + i), insert("b" + i)))
+            .toList();
+    queued.complete(null);
+    outcomes.forEach(outcome -> assertInstanceOf(Applied.class, outcome.join()));
+    assertTrue(commits.get() <= 4, "[MONGO-6/large-groups] " + commits);
   }
 
   private static EntryKey outboxKey(String item) {

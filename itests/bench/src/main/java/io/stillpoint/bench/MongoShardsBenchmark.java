@@ -9,7 +9,6 @@ import io.stillpoint.bench.server.ServerProcess;
 import io.stillpoint.fixtures.mongodb.MongoProcess;
 import io.stillpoint.fixtures.mongodb.ReplicaSet;
 import io.stillpoint.fixtures.mongodb.ShardedCluster;
-import io.stillpoint.support.concurrent.Lookups;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +29,7 @@ final class MongoShardsBenchmark {
   /** The same for every cluster, and enough to keep four shards busy. */
   private static final int CLIENTS = 256;
 
-  /** For the writes of several entries, which would expire in the queue of a small machine. */
+  /** For transactions, which would expire in the queue of a small machine. */
   private static final int FEWER_CLIENTS = 64;
 
   private static final int PARTITIONS = 10_000;
@@ -41,7 +40,10 @@ final class MongoShardsBenchmark {
   private static final int LOADERS = 4;
   private static final Duration WARM_UP = Duration.ofSeconds(10);
   private static final Duration RUN = Duration.ofSeconds(10);
-  private static final Map<Integer, Double> GOALS = Map.of(2, 0.65, 4, 0.4);
+
+  /** The busiest shard's highest share of a single shard's time, by operation and shard count. */
+  private static final Map<String, Map<Integer, Double>> GOALS =
+      Map.of("put", Map.of(2, 0.65, 4, 0.4), "indexed", Map.of(4, 0.5));
 
   private final Report report;
   private final Map<String, Double> withOneShard = new HashMap<>();
@@ -52,7 +54,7 @@ final class MongoShardsBenchmark {
 
   void run() throws Exception {
     report.heading(
-        "mongodb-shards: CPU microseconds per request; %d clients for puts, otherwise %d",
+        "mongodb-shards: CPU microseconds per request; %d clients for puts, %d for transactions",
         CLIENTS, FEWER_CLIENTS);
     for (int shards : List.of(1, 2, 4)) {
       try (ShardedCluster cluster = new ShardedCluster(Collections.nCopies(shards, 1));
@@ -102,13 +104,14 @@ final class MongoShardsBenchmark {
       loaders.shutdownNow();
     }
     send(server, "put", WARM_UP);
+    send(server, "indexed", WARM_UP);
   }
 
   private static Wrk.Result send(ServerProcess server, String operation, Duration time)
       throws Exception {
     int partitions = operation.equals("transaction") ? LOADED_PARTITIONS : PARTITIONS;
     return new Wrk(server.client().endpoint(), operation, partitions)
-        .run(time, operation.equals("put") ? CLIENTS : FEWER_CLIENTS, Wrk.newRunId());
+        .run(time, operation.equals("transaction") ? FEWER_CLIENTS : CLIENTS, Wrk.newRunId());
   }
 
   private void measure(ShardedCluster cluster, ServerProcess server, String operation)
@@ -137,12 +140,11 @@ final class MongoShardsBenchmark {
         server.cpuTime().minus(serverBefore).toNanos() / 1e3 / requests,
         result.perSecond(),
         result.failed());
-    if (operation.equals("put") && shards.size() > 1) {
+    Double goal = GOALS.getOrDefault(operation, Map.of()).get(shards.size());
+    if (goal != null) {
       report.evaluate(
           Goal.atMost(
-              "Busiest of " + shards.size() + " shards per put",
-              "of one shard",
-              Lookups.require(GOALS, shards.size())),
+              "Busiest of " + shards.size() + " shards, " + operation, "of one shard", goal),
           ratio);
     }
   }

@@ -56,30 +56,39 @@ public final class FencedTables {
    * have the same result should share a group. Does not block.
    */
   public String commonShard(Stream<ReadKey> keys) {
-    return common(keys.map(this::shardOf));
-  }
-
-  /** Like {@link #commonShard(Stream)}, for the shard that a batch writes. */
-  public String commonShard(Batch batch) {
-    return common(batch.changes().stream().map(this::shardOf));
-  }
-
-  private String common(Stream<String> shards) {
     return database.isSharded()
-        ? shards.reduce((a, b) -> a.equals(b) ? a : Placement.ANY_SHARD).orElse(Placement.ANY_SHARD)
+        ? keys.map(this::shardOf)
+            .reduce((a, b) -> a.equals(b) ? a : Placement.ANY_SHARD)
+            .orElse(Placement.ANY_SHARD)
         : Placement.ANY_SHARD;
   }
 
-  private String shardOf(Change change) {
+  /**
+   * Like {@link #commonShard(Stream)}, for the shard that a batch writes. Several partitions share
+   * one of several shards only by chance. Such batches are too rare to fill groups of their own, so
+   * they count as spanning shards.
+   */
+  public String commonShard(Batch batch) {
+    if (!database.isSharded()) {
+      return Placement.ANY_SHARD;
+    }
+    List<ReadKey> keys = batch.changes().stream().map(this::placingKey).toList();
+    long partitions = keys.stream().map(key -> key.key().partition()).distinct().count();
+    return partitions > 1 && database.shards() > 1
+        ? Placement.ANY_SHARD
+        : commonShard(keys.stream());
+  }
+
+  /** Returns the key of the entry whose shard a change needs. */
+  private ReadKey placingKey(Change change) {
     TableRecord record = cache.get(change.table());
     boolean followsOwner =
         record != null
             && (record.letsOwnerGuard(change)
                 || (isSpread(record, change.space()) && change.kind() == Change.Kind.PUT));
-    return shardOf(
-        followsOwner
-            ? new ReadKey(change.table(), Spaces.ITEMS, change.owner())
-            : new ReadKey(change.table(), change.space(), change.key()));
+    return followsOwner
+        ? new ReadKey(change.table(), Spaces.ITEMS, change.owner())
+        : new ReadKey(change.table(), change.space(), change.key());
   }
 
   private String shardOf(ReadKey key) {

@@ -14,8 +14,11 @@ import io.stillpoint.mongodb.catalog.StaleTableException;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
+import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.RequestBatcher;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +41,15 @@ final class GroupCommitter {
   /** The cost of a change apart from its key and value, which limits the changes in a group. */
   private static final long CHANGE_OVERHEAD_BYTES = 256;
 
+  /** A two-phase commit costs each shard as much as dozens of writes, so its groups are larger. */
+  private static final RequestBatcher.Policy CROSS_SHARD_POLICY =
+      new RequestBatcher.Policy(512, 256, Duration.ofSeconds(1));
+
+  /** After a smaller cross-shard group, too few writers are active to be worth waiting for. */
+  private static final int BUSY_GROUP_SIZE = 8;
+
+  private static final long MAX_FILL_NANOS = Duration.ofMillis(50).toNanos();
+
   private record Scope(Set<TableRevision> tables, boolean large, String shard) {}
 
   private record Commit(Scope groupKey, Batch batch, long bytes, Call<CommitOutcome> call)
@@ -46,6 +58,7 @@ final class GroupCommitter {
   private final Database database;
   private final FencedTables tables;
   private final RequestBatcher<Commit> batcher;
+  private final RequestBatcher<Commit> crossShardBatcher;
   private final KeyQueues keyQueues;
   private final ContendedEntries contended;
   private final LongAdder transactions = new LongAdder();
@@ -60,6 +73,12 @@ final class GroupCommitter {
     this.contended = contended;
     batcher =
         new RequestBatcher<>(GroupedRequest.GROUPS_IN_FLIGHT, database.calls(), this::execute);
+    crossShardBatcher =
+        new RequestBatcher<>(
+            GroupedRequest.GROUPS_IN_FLIGHT,
+            CROSS_SHARD_POLICY,
+            database.calls(),
+            this::executeAndLetNextGroupFill);
   }
 
   /** Starts a commit. Does not block. */
@@ -68,8 +87,13 @@ final class GroupCommitter {
     long bytes = batch.bytes() + batch.changes().size() * CHANGE_OVERHEAD_BYTES;
     String shard = tables.commonShard(batch);
     Scope scope = new Scope(Set.copyOf(batch.tables()), bytes >= LARGE_BATCH_BYTES, shard);
-    batcher.submit(new Commit(scope, batch, bytes, call));
+    (spansShards(scope) ? crossShardBatcher : batcher)
+        .submit(new Commit(scope, batch, bytes, call));
     return call.stage().exceptionally(GroupCommitter::toOutcome);
+  }
+
+  private boolean spansShards(Scope scope) {
+    return database.shards() > 1 && scope.shard().isEmpty();
   }
 
   private static CommitOutcome toOutcome(Throwable failure) {
@@ -80,6 +104,18 @@ final class GroupCommitter {
       return new CommitOutcome.Unknown(Failures.message(failure));
     }
     throw new CompletionException(failure);
+  }
+
+  /**
+   * Executes a group, and then holds its place briefly. The clients that it has answered can thus
+   * join the next group, instead of alternating with those that were already waiting.
+   */
+  private void executeAndLetNextGroupFill(List<Commit> group) {
+    long start = System.nanoTime();
+    execute(group);
+    if (group.size() >= BUSY_GROUP_SIZE) {
+      Wait.pause(Duration.ofNanos(Math.min(MAX_FILL_NANOS, (System.nanoTime() - start) / 2)));
+    }
   }
 
   private void execute(List<Commit> group) {
@@ -115,6 +151,9 @@ final class GroupCommitter {
       return Map.of();
     }
     claim.make(transaction, deadline);
+    if (spansShards(live.get(0).groupKey()) && live.size() >= BUSY_GROUP_SIZE) {
+      chooseCoordinator(transaction, live.get(0).batch(), deadline);
+    }
     WriteSets writeSets =
         new WriteSets(transaction, tables, live.get(0).batch().tables(), changes(live), deadline);
     Map<Call<CommitOutcome>, CommitOutcome> outcomes = new LinkedHashMap<>();
@@ -128,6 +167,19 @@ final class GroupCommitter {
     }
     writeSets.write();
     return outcomes;
+  }
+
+  /**
+   * Begins a transaction with the fence on the shard of an arbitrary entry. The first shard to take
+   * part coordinates the commit, and after a command to all shards that is always the same one.
+   */
+  private void chooseCoordinator(Transaction transaction, Batch batch, Deadline deadline) {
+    Change first = batch.changes().get(0);
+    tables.update(
+        transaction,
+        tables.resolve(batch.tables().get(0), deadline),
+        EntryDocuments.id(first.space(), first.key()),
+        List.of());
   }
 
   private static List<Change> changes(List<Commit> group) {

@@ -1,6 +1,7 @@
 package io.stillpoint.support.concurrent;
 
 import io.stillpoint.api.storage.Deadline;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,8 +21,9 @@ import java.util.function.Consumer;
  * <p>A limited number of groups can be in flight for each group key. The first starts immediately,
  * so batching adds no latency on an idle system. A further one starts once as many requests are
  * queued as recent groups had, up to six, or after at most 100 ms. A few clients therefore run in
- * parallel, and many clients form large groups. A group takes up to 64 requests or about 1 MiB.
- * Requests with different group keys never wait for each other. Thread-safe.
+ * parallel, and many clients form large groups. A group takes up to 64 requests or about 1 MiB. A
+ * {@link Policy} can ask for larger groups. Requests with different group keys never wait for each
+ * other. Thread-safe.
  *
  * @param <R> the request type
  */
@@ -50,13 +52,23 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     void fail(Throwable cause);
   }
 
-  private static final int MAX_GROUP_SIZE = 64;
+  /**
+   * Shapes the groups under load.
+   *
+   * @param maxGroupSize the most requests in a group
+   * @param furtherGroupSize the queued requests that start a further group, once recent groups have
+   *     had six or more
+   * @param patience how long the latest group must have run before a smaller one starts beside it
+   */
+  public record Policy(int maxGroupSize, int furtherGroupSize, Duration patience) {}
 
   /** A group takes no further requests once their {@link Request#bytes} reach this total. */
   public static final long MAX_GROUP_BYTES = 1 << 20;
 
-  /** A group of this size is always worth a round trip of its own. */
+  /** A group of this size is normally worth a round trip of its own. */
   private static final int EFFICIENT_GROUP_SIZE = 6;
+
+  private static final Policy DEFAULT_POLICY = new Policy(64, EFFICIENT_GROUP_SIZE, Duration.ZERO);
 
   /** The weight of the latest group in the moving average of group sizes. */
   private static final double AVERAGE_WEIGHT = 0.125;
@@ -65,9 +77,13 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   private static final class RequestQueue<R> {
     private final Deque<R> waiting = new ArrayDeque<>();
     private int inFlight;
+
+    /** When the latest group counts as slow. */
+    private Deadline slow = Deadline.after(Duration.ZERO);
   }
 
   private final int maxInFlight;
+  private final Policy policy;
   private final Executor executor;
   private final Consumer<List<R>> handler;
   private final Map<Object, RequestQueue<R>> queues = new HashMap<>();
@@ -84,7 +100,14 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
    *     the group's requests fail
    */
   public RequestBatcher(int maxInFlight, Executor executor, Consumer<List<R>> handler) {
+    this(maxInFlight, DEFAULT_POLICY, executor, handler);
+  }
+
+  /** Creates a batcher for groups whose fixed cost calls for another policy. */
+  public RequestBatcher(
+      int maxInFlight, Policy policy, Executor executor, Consumer<List<R>> handler) {
     this.maxInFlight = maxInFlight;
+    this.policy = policy;
     this.executor = executor;
     this.handler = handler;
   }
@@ -162,7 +185,12 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   }
 
   private int minGroupSize(RequestQueue<R> queue) {
-    return queue.inFlight == 0 ? 1 : Math.min(EFFICIENT_GROUP_SIZE, (int) averageGroupSize);
+    if (queue.inFlight == 0) {
+      return 1;
+    }
+    return averageGroupSize < EFFICIENT_GROUP_SIZE
+        ? (int) averageGroupSize
+        : policy.furtherGroupSize();
   }
 
   /**
@@ -177,7 +205,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     Set<Object> conflictKeys = new HashSet<>();
     long bytes = 0;
     Iterator<R> waiting = queue.waiting.iterator();
-    while (waiting.hasNext() && group.size() < MAX_GROUP_SIZE && bytes < MAX_GROUP_BYTES) {
+    while (waiting.hasNext() && group.size() < policy.maxGroupSize() && bytes < MAX_GROUP_BYTES) {
       R request = waiting.next();
       if (conflictKeys.add(request.conflictKey())) {
         waiting.remove();
@@ -186,6 +214,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
       }
     }
     queue.inFlight++;
+    queue.slow = Deadline.after(policy.patience());
     averageGroupSize += (group.size() - averageGroupSize) * AVERAGE_WEIGHT;
     return group;
   }
@@ -205,7 +234,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     synchronized (this) {
       for (RequestQueue<R> queue : queues.values()) {
         removeExpired(queue, expired);
-        groups.add(takeGroup(queue, 1));
+        groups.add(takeGroup(queue, queue.slow.hasPassed() ? 1 : minGroupSize(queue)));
         queued |= !queue.waiting.isEmpty();
       }
     }
