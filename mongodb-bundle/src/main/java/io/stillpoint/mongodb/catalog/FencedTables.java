@@ -2,13 +2,17 @@ package io.stillpoint.mongodb.catalog;
 
 import com.mongodb.MongoException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.ReadKey;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
+import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,9 +63,43 @@ public final class FencedTables {
         : Placement.ANY_SHARD;
   }
 
+  /**
+   * Like {@link #commonShard(Stream)}, for the shard that a batch writes. Several partitions share
+   * one of several shards only by chance. Such batches are too rare to fill groups of their own, so
+   * they count as spanning shards.
+   */
+  public String commonShard(Batch batch) {
+    if (!database.isSharded()) {
+      return Placement.ANY_SHARD;
+    }
+    List<ReadKey> keys = batch.changes().stream().map(this::placingKey).toList();
+    long partitions = keys.stream().map(key -> key.key().partition()).distinct().count();
+    return partitions > 1 && database.shards() > 1
+        ? Placement.ANY_SHARD
+        : commonShard(keys.stream());
+  }
+
+  /** Returns the key of the entry whose shard a change needs. */
+  private ReadKey placingKey(Change change) {
+    TableRecord record = cache.get(change.table());
+    boolean followsOwner =
+        record != null
+            && (record.letsOwnerGuard(change)
+                || (isSpread(record, change.space()) && change.kind() == Change.Kind.PUT));
+    return followsOwner
+        ? new ReadKey(change.table(), Spaces.ITEMS, change.owner())
+        : new ReadKey(change.table(), change.space(), change.key());
+  }
+
   private String shardOf(ReadKey key) {
     TableRecord record = cache.get(key.table());
-    return record == null ? Placement.ANY_SHARD : placements.of(record).shardOf(key);
+    return record == null || isSpread(record, key.space())
+        ? Placement.ANY_SHARD
+        : placements.of(record).shardOf(key);
+  }
+
+  private static boolean isSpread(TableRecord record, int space) {
+    return space == Spaces.PENDING && ShardKey.spreadsOutbox(record.collection());
   }
 
   /**
@@ -138,6 +176,13 @@ public final class FencedTables {
       TableRecord record,
       @Nullable String near,
       List<BsonDocument> statements) {
+    if (!transaction.markFenced(record.table().at())) {
+      // The stripe that it holds keeps the revision, and a second one could only cause a conflict.
+      if (!statements.isEmpty()) {
+        transaction.update(record.collection(), statements);
+      }
+      return;
+    }
     TableId table = record.table().id();
     String stripe = refusingStripes.get(table);
     if (stripe == null) {

@@ -50,6 +50,9 @@ public final class Database implements AutoCloseable {
 
   private static final int READ_TIMEOUT_SECONDS = 60;
 
+  /** MongoDB rejects a time limit that exceeds an int of milliseconds, which is 24.8 days. */
+  private static final long MAX_COMMAND_MILLIS = Duration.ofDays(24).toMillis();
+
   private final ReplicaSetNames setNames = new ReplicaSetNames();
   private final Address address;
   private final StepListener steps;
@@ -183,6 +186,11 @@ public final class Database implements AutoCloseable {
    * Stores a value in the catalog collection unless the ID has one, and returns the stored value.
    */
   public BsonValue putIfAbsent(String id, BsonValue value, Deadline deadline) {
+    return putIfAbsent(id, value, document(), deadline);
+  }
+
+  /** Like {@link #putIfAbsent(String, BsonValue, Deadline)}, and stores more fields with it. */
+  public BsonValue putIfAbsent(String id, BsonValue value, BsonDocument more, Deadline deadline) {
     BsonDocument command =
         document(
             "findAndModify",
@@ -190,7 +198,7 @@ public final class Database implements AutoCloseable {
             "query",
             document("_id", id),
             "update",
-            document("$setOnInsert", document("value", value)),
+            document("$setOnInsert", more.clone().append("value", value)),
             "upsert",
             true,
             "new",
@@ -223,7 +231,7 @@ public final class Database implements AutoCloseable {
   private static MongoDatabase withDeadline(MongoDatabase target, Deadline deadline) {
     // To the driver, zero means no timeout.
     long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline.remainingNanos()));
-    return target.withTimeout(millis, TimeUnit.MILLISECONDS);
+    return target.withTimeout(Math.min(millis, MAX_COMMAND_MILLIS), TimeUnit.MILLISECONDS);
   }
 
   private static MongoException toException(BsonDocument error) {

@@ -7,13 +7,17 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableRevision;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -33,11 +37,15 @@ public final class Transaction implements DocumentReader, AutoCloseable {
   private final Deadline deadline;
   private final long number;
   private final List<Call<?>> calls = new ArrayList<>();
+  private final Set<TableRevision> fenced = new HashSet<>();
   private boolean open;
   private int commitAttempts;
 
   /** Tells another router which shard knows the outcome. Null on a replica set. */
   private @Nullable BsonValue recoveryToken;
+
+  /** The cluster time in the latest reply, which does not precede the transaction's snapshot. */
+  private @Nullable BsonTimestamp clusterTime;
 
   Transaction(Database database, ClientSession session, Deadline deadline) {
     this.database = database;
@@ -59,10 +67,23 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     return !call.hasFailed() && calls.add(call);
   }
 
+  /** Records that the transaction passes a table's fence. Returns false if it has done so. */
+  public boolean markFenced(TableRevision table) {
+    return fenced.add(table);
+  }
+
   @Override
   public QueryResult query(BsonDocument command) {
     ShardKey.routeQuery(command);
     return QueryResult.of(run(command));
+  }
+
+  /**
+   * Returns a reader that sees at least the commits that this transaction sees. Once the
+   * transaction has begun, the shards that the reader asks do not take part in its commit.
+   */
+  public DocumentReader readerOutside() {
+    return clusterTime == null ? this : new ReadView(database, clusterTime, null, deadline);
   }
 
   /**
@@ -77,7 +98,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
    * inserted.
    */
   public int update(String collection, List<BsonDocument> statements) {
-    return write("update", collection, "updates", statements, ShardKey::routeStatement);
+    return write("update", collection, "updates", statements, routerFor(collection));
   }
 
   /** Returns a statement for {@link #update} that inserts or replaces a document. */
@@ -91,13 +112,19 @@ public final class Transaction implements DocumentReader, AutoCloseable {
         true);
   }
 
-  /** Deletes the existing documents among the given IDs. */
-  public void delete(String collection, List<String> ids) {
+  /** Deletes the existing documents among the given IDs, and returns their number. */
+  public int delete(String collection, List<String> ids) {
+    int deleted = 0;
     for (int from = 0; from < ids.size(); from += MAX_IDS_PER_QUERY) {
       List<String> chunk = ids.subList(from, Math.min(ids.size(), from + MAX_IDS_PER_QUERY));
       BsonDocument statement = document("q", document("_id", document("$in", chunk)), "limit", 0);
-      write("delete", collection, "deletes", List.of(statement), ShardKey::routeStatement);
+      deleted += write("delete", collection, "deletes", List.of(statement), routerFor(collection));
     }
+    return deleted;
+  }
+
+  private static Consumer<BsonDocument> routerFor(String collection) {
+    return statement -> ShardKey.routeStatement(collection, statement);
   }
 
   private int write(
@@ -123,6 +150,8 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     }
     BsonDocument reply = database.run(session, identified(command), deadline);
     recoveryToken = reply.get("recoveryToken", recoveryToken);
+    clusterTime =
+        reply.getDocument("$clusterTime", document()).getTimestamp("clusterTime", clusterTime);
     return reply;
   }
 

@@ -8,19 +8,18 @@ import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
-import io.stillpoint.api.storage.ReadKey;
-import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.mongodb.catalog.FencedTables;
 import io.stillpoint.mongodb.catalog.StaleTableException;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.Transaction;
+import io.stillpoint.mongodb.entry.EntryDocuments;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.RequestBatcher;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
 /**
  * Commits concurrent batches for the same tables in one transaction, so that they share its round
@@ -43,6 +41,15 @@ final class GroupCommitter {
   /** The cost of a change apart from its key and value, which limits the changes in a group. */
   private static final long CHANGE_OVERHEAD_BYTES = 256;
 
+  /** A two-phase commit costs each shard as much as dozens of writes, so its groups are larger. */
+  private static final RequestBatcher.Policy CROSS_SHARD_POLICY =
+      new RequestBatcher.Policy(512, 256, Duration.ofSeconds(1));
+
+  /** After a smaller cross-shard group, too few writers are active to be worth waiting for. */
+  private static final int BUSY_GROUP_SIZE = 8;
+
+  private static final long MAX_FILL_NANOS = Duration.ofMillis(50).toNanos();
+
   private record Scope(Set<TableRevision> tables, boolean large, String shard) {}
 
   private record Commit(Scope groupKey, Batch batch, long bytes, Call<CommitOutcome> call)
@@ -51,29 +58,42 @@ final class GroupCommitter {
   private final Database database;
   private final FencedTables tables;
   private final RequestBatcher<Commit> batcher;
-  private final KeyQueues keyQueues = new KeyQueues();
+  private final RequestBatcher<Commit> crossShardBatcher;
+  private final KeyQueues keyQueues;
+  private final ContendedEntries contended;
   private final LongAdder transactions = new LongAdder();
   private final LongAdder batches = new LongAdder();
   private final LongAdder singleShardBatches = new LongAdder();
 
-  GroupCommitter(Database database, FencedTables tables) {
+  GroupCommitter(
+      Database database, FencedTables tables, KeyQueues keyQueues, ContendedEntries contended) {
     this.database = database;
     this.tables = tables;
+    this.keyQueues = keyQueues;
+    this.contended = contended;
     batcher =
         new RequestBatcher<>(GroupedRequest.GROUPS_IN_FLIGHT, database.calls(), this::execute);
+    crossShardBatcher =
+        new RequestBatcher<>(
+            GroupedRequest.GROUPS_IN_FLIGHT,
+            CROSS_SHARD_POLICY,
+            database.calls(),
+            this::executeAndLetNextGroupFill);
   }
 
   /** Starts a commit. Does not block. */
   CompletionStage<CommitOutcome> submit(Batch batch, Deadline deadline) {
     Call<CommitOutcome> call = database.calls().register(deadline);
     long bytes = batch.bytes() + batch.changes().size() * CHANGE_OVERHEAD_BYTES;
-    String shard =
-        tables.commonShard(
-            batch.changes().stream()
-                .map(change -> new ReadKey(change.table(), change.space(), change.key())));
+    String shard = tables.commonShard(batch);
     Scope scope = new Scope(Set.copyOf(batch.tables()), bytes >= LARGE_BATCH_BYTES, shard);
-    batcher.submit(new Commit(scope, batch, bytes, call));
+    (spansShards(scope) ? crossShardBatcher : batcher)
+        .submit(new Commit(scope, batch, bytes, call));
     return call.stage().exceptionally(GroupCommitter::toOutcome);
+  }
+
+  private boolean spansShards(Scope scope) {
+    return database.shards() > 1 && scope.shard().isEmpty();
   }
 
   private static CommitOutcome toOutcome(Throwable failure) {
@@ -86,15 +106,30 @@ final class GroupCommitter {
     throw new CompletionException(failure);
   }
 
+  /**
+   * Executes a group, and then holds its place briefly. The clients that it has answered can thus
+   * join the next group, instead of alternating with those that were already waiting.
+   */
+  private void executeAndLetNextGroupFill(List<Commit> group) {
+    long start = System.nanoTime();
+    execute(group);
+    if (group.size() >= BUSY_GROUP_SIZE) {
+      Wait.pause(Duration.ofNanos(Math.min(MAX_FILL_NANOS, (System.nanoTime() - start) / 2)));
+    }
+  }
+
   private void execute(List<Commit> group) {
     Deadline deadline = GroupedRequest.latestDeadline(group);
+    List<Change> changes = changes(group);
+    ContendedEntries.Claim claim = contended.claimFor(group.get(0).batch().tables(), changes);
     try {
       Map<Call<CommitOutcome>, CommitOutcome> outcomes =
           keyQueues.runInOrder(
-              changes(group).toList(),
+              changes,
               deadline,
               () ->
-                  database.transact(deadline, transaction -> apply(transaction, group, deadline)));
+                  database.transact(
+                      deadline, transaction -> apply(transaction, group, claim, deadline)));
       if (!outcomes.isEmpty()) {
         transactions.increment();
         batches.add(outcomes.size());
@@ -107,51 +142,48 @@ final class GroupCommitter {
   }
 
   private Map<Call<CommitOutcome>, CommitOutcome> apply(
-      Transaction transaction, List<Commit> group, Deadline deadline) {
+      Transaction transaction,
+      List<Commit> group,
+      ContendedEntries.Claim claim,
+      Deadline deadline) {
     List<Commit> live = group.stream().filter(commit -> transaction.enlist(commit.call())).toList();
     if (live.isEmpty()) {
       return Map.of();
     }
-    Map<TableId, WriteSet> writeSets = read(transaction, live, deadline);
+    claim.make(transaction, deadline);
+    if (spansShards(live.get(0).groupKey()) && live.size() >= BUSY_GROUP_SIZE) {
+      chooseCoordinator(transaction, live.get(0).batch(), deadline);
+    }
+    WriteSets writeSets =
+        new WriteSets(transaction, tables, live.get(0).batch().tables(), changes(live), deadline);
     Map<Call<CommitOutcome>, CommitOutcome> outcomes = new LinkedHashMap<>();
     for (Commit commit : live) {
       try {
-        outcomes.put(commit.call(), evaluate(commit.batch(), writeSets));
+        outcomes.put(commit.call(), writeSets.evaluate(commit.batch()));
       } catch (InternalException e) {
         // The transaction restarts without this batch.
         commit.fail(e);
       }
     }
-    writeSets.values().forEach(writeSet -> writeSet.write(transaction, tables));
+    writeSets.write();
     return outcomes;
   }
 
-  private Map<TableId, WriteSet> read(
-      Transaction transaction, List<Commit> group, Deadline deadline) {
-    Map<TableId, WriteSet> writeSets = new HashMap<>();
-    for (TableRevision table : group.get(0).batch().tables()) {
-      List<Change> changes =
-          changes(group).filter(change -> change.table().equals(table.table())).toList();
-      writeSets.put(
-          table.table(), new WriteSet(transaction, tables.resolve(table, deadline), changes));
-    }
-    return writeSets;
+  /**
+   * Begins a transaction with the fence on the shard of an arbitrary entry. The first shard to take
+   * part coordinates the commit, and after a command to all shards that is always the same one.
+   */
+  private void chooseCoordinator(Transaction transaction, Batch batch, Deadline deadline) {
+    Change first = batch.changes().get(0);
+    tables.update(
+        transaction,
+        tables.resolve(batch.tables().get(0), deadline),
+        EntryDocuments.id(first.space(), first.key()),
+        List.of());
   }
 
-  private static Stream<Change> changes(List<Commit> group) {
-    return group.stream().flatMap(commit -> commit.batch().changes().stream());
-  }
-
-  private static CommitOutcome evaluate(Batch batch, Map<TableId, WriteSet> writeSets) {
-    CommitOutcome outcome =
-        batch.evaluate(change -> Lookups.require(writeSets, change.table()).current(change));
-    if (outcome instanceof CommitOutcome.Applied) {
-      batch
-          .changes()
-          .forEach(
-              change -> Lookups.require(writeSets, change.table()).apply(change, batch.writeId()));
-    }
-    return outcome;
+  private static List<Change> changes(List<Commit> group) {
+    return group.stream().flatMap(commit -> commit.batch().changes().stream()).toList();
   }
 
   List<Gauge> gauges() {

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.DeferredDrop;
 import io.stillpoint.api.storage.Diagnostics;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.Gauge;
+import io.stillpoint.api.storage.KeyLock;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Orphan;
 import io.stillpoint.api.storage.Page;
@@ -65,8 +66,10 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   private final Orphans orphans;
   private final PointReader points;
   private final RangeReader ranges;
+  private final QueryReader queries;
   private final SegmentIndexer segments;
   private final GroupCommitter committer;
+  private final KeyLocker locker;
   private final BulkLoader loader;
   private final SpaceSizeEstimator sizes;
 
@@ -93,8 +96,12 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
     orphans = new Orphans(database);
     points = new PointReader(database, tables);
     ranges = new RangeReader(database, tables);
+    queries = new QueryReader(database, tables, ranges);
     segments = new SegmentIndexer(instance, (table, space) -> buildSegmentIndex(table));
-    committer = new GroupCommitter(database, tables);
+    KeyQueues keyQueues = new KeyQueues();
+    ContendedEntries contended = new ContendedEntries(database, tables);
+    committer = new GroupCommitter(database, tables, keyQueues, contended);
+    locker = new KeyLocker(database, tables, keyQueues, contended, points);
     loader = new BulkLoader(database, tables);
     sizes = new SpaceSizeEstimator(database, tables);
   }
@@ -226,6 +233,9 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
 
   @Override
   public CompletionStage<Page> range(RangeRequest request, Deadline deadline) {
+    if (queries.accepts(request)) {
+      return queries.submit(request, deadline).stage();
+    }
     return segments.read(
         request,
         deadline,
@@ -253,6 +263,11 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
       return CompletableFuture.failedStage(e);
     }
     return committer.submit(batch, deadline);
+  }
+
+  @Override
+  public Optional<KeyLock> lock(List<TableRevision> tables, List<ReadKey> keys, Deadline deadline) {
+    return Optional.of(locker.lock(tables, keys, limits(), deadline));
   }
 
   @Override

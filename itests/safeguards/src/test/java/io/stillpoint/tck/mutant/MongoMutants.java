@@ -10,6 +10,7 @@ final class MongoMutants {
       CONTRACT + "PausedOpens#staysConsistentWhenPausedAfterDefinition";
   private static final String ISOLATION = CONTRACT + "Isolation#isolatesItemsFromLaterWrites";
   private static final String COMMITS = "io.stillpoint.mongodb.CommitFaultsTest#";
+  private static final String QUERIES = "io.stillpoint.mongodb.QueryTest#";
   private static final String SNAPSHOT_FAULTS = "io.stillpoint.mongodb.SnapshotFaultsTest#";
   private static final String SHARDED = "io.stillpoint.mongodb.ShardedTest#";
   private static final String SNAPSHOT = "snapshot/MongoSnapshot.java";
@@ -88,6 +89,19 @@ final class MongoMutants {
                 SHARDED + "learnsOutcomeOfCommitFromOtherRouter",
                 "MONGO-7/other-router")
             .edit("database/Transaction.java", "recoveryToken != null", "false"),
+        mutant(
+                "outbox read from one shard",
+                SHARDED + "readsAndDeletesOutboxOnAllShards",
+                "MONGO-7/whole-outbox")
+            .edit("database/ShardKey.java", "&& !isPlacedWithOwner(collection, id)", ""),
+        mutant(
+                "guarded entry taken for absent",
+                SHARDED + "detectsEntryThatItsOwnerGuards",
+                "MONGO-7/guarded-check")
+            .edit(
+                WRITE_SET,
+                "findByIds(record.collection(), guarded)",
+                "findByIds(\"none\", guarded)"),
         mutant("abort after commit", SHARDED + "neverAbortsAfterSendingCommit", "MONGO-7/no-abort")
             .edit("database/Transaction.java", "commitAttempts == 0", "true"),
         mutant(
@@ -126,15 +140,32 @@ final class MongoMutants {
                 "checked absent key not written",
                 COMMITS + "detectsInsertOfCheckedKey",
                 "DDB-11/checked-key")
-            .edit(
-                WRITE_SET,
-                "updates.add(Transaction.upsert(document(\"_id\", id)), id, Bytes.EMPTY);",
-                ""),
+            .edit(WRITE_SET, "addPlaceholder(updates, id);", ""),
+        mutant(
+                "absent index entry deleted without a conflict",
+                COMMITS + "deletesIndexEntryThatWasInsertedMeanwhile",
+                "DDB-11/deleted-key")
+            .edit(WRITE_SET, "!presumed.isEmpty()", "false"),
         mutant(
                 "checked present key not written",
                 COMMITS + "detectsDeleteOfCheckedKey",
                 "DDB-11/checked-key")
             .edit(WRITE_SET, "updates.add(touch(id), id, Bytes.EMPTY);", ""),
+        mutant(
+                "lock returns an entry that is not durable",
+                COMMITS + "locksOnlyEntriesThatMajorityHas",
+                "DDB-12/lock-durable")
+            .edit("storage/KeyLocker.java", "awaitDurable(entries);", ""),
+        mutant(
+                "grouped query ignores the fence",
+                QUERIES + "rejectsQueryAtOldRevision",
+                "DDB-5/grouped-query")
+            .edit("storage/QueryReader.java", "tables.check(documents.get(fence), record);", ""),
+        mutant(
+                "long query continues at a later instant",
+                QUERIES + "continuesLongPageAtSameInstant",
+                "DDB-11/resumed-query")
+            .edit("storage/QueryReader.java", "database, reply.time(),", "database, null,"),
         mutant(
                 "batch ignores its group's changes",
                 COMMITS + "groupsQueuedBatchesAndIsolatesTheirFailures",
