@@ -14,6 +14,7 @@ module io.stillpoint.support {
   exports io.stillpoint.support.drop;
   exports io.stillpoint.support.hook;
   exports io.stillpoint.support.lifecycle;
+  exports io.stillpoint.support.metadata;
   exports io.stillpoint.support.net;
   exports io.stillpoint.support.segment;
   exports io.stillpoint.support.snapshot;

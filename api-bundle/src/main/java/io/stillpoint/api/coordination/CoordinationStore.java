@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * COORD-10).
  *
  * <p>This service is optional; register it with the same properties as the instance's storage
- * engine. A backend without it can hold tables but cannot be the home instance.
+ * engine, and before it. For a backend without one, the server builds a store on a hidden table.
  *
  * <p>All stores must be thread-safe. Each call blocks no longer than its deadline, and each change
  * is one short transaction. Any call may throw {@code TransientException} (not applied), {@code

@@ -11,9 +11,10 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * A durable queue that leases each job to one worker at a time (COORD-5).
  *
- * <p>A claim increments the job's generation and starts a lease, measured in milliseconds by the
- * database's clock. After the lease expires, the owner's token stays valid until another worker
- * claims the job. A job claimed in an earlier epoch can be claimed immediately.
+ * <p>A claim increments the job's generation and starts a lease, measured in milliseconds. A store
+ * without a clock of its own lets each claimant time a lease or delay from when it first sees it,
+ * so it may end late, but never early. After the lease expires, the owner's token stays valid until
+ * another worker claims the job. A job claimed in an earlier epoch can be claimed immediately.
  *
  * <p>A job completes once, but its steps may run more than once. Each step must therefore be
  * idempotent or guarded by the fencing token.
@@ -80,8 +81,8 @@ public interface JobQueue {
    * Deletes completed jobs and their recorded actions, earliest completion first, and frees their
    * IDs. Safe to retry.
    *
-   * @param age the minimum time since completion, by the database's clock; must outlast any retry
-   *     of {@link #complete}, which returns false for a purged job
+   * @param age the minimum time since completion, by the database's or the servers' clocks; must
+   *     outlast any retry of {@link #complete}, which returns false for a purged job
    * @param limit the maximum number of jobs to delete
    * @return the number of jobs deleted
    */

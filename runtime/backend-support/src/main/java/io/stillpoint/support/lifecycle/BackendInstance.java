@@ -18,7 +18,7 @@ public interface BackendInstance extends AutoCloseable {
   /** Returns the snapshot service, or null to register none. */
   @Nullable SnapshotEngine snapshots();
 
-  /** Returns the coordination store, or null if the instance cannot be the home instance. */
+  /** Returns the coordination store, or null to let the server use its generic one. */
   default @Nullable CoordinationStore coordination() {
     return null;
   }

@@ -94,7 +94,7 @@ public final class InstanceRegistration implements AutoCloseable {
       properties.putAll(instance.serviceProperties());
       register(context, SnapshotEngine.class, instance.snapshots());
       register(context, OnlineCopy.class, instance.copies());
-      // Before the storage, so that the engine can tell whether this can be the home instance.
+      // Before the storage, which otherwise gets the generic store.
       register(context, CoordinationStore.class, instance.coordination());
       register(context, StorageEngine.class, instance.storage());
     }

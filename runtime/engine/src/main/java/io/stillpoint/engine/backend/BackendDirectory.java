@@ -119,19 +119,12 @@ public final class BackendDirectory {
   }
 
   /**
-   * Leases the coordination store of an instance.
+   * Leases the coordination store of an instance: its own, or else the generic one.
    *
-   * @throws ServiceException SERVICE_UNAVAILABLE if the instance is not serving or has no store
+   * @throws ServiceException SERVICE_UNAVAILABLE if the instance is not serving
    */
   public Lease<CoordinationStore> leaseCoordination(String instance) {
-    Registration<CoordinationStore> store = services.coordination(instance);
-    if (store == null && services.storage(instance) != null) {
-      throw unavailable(
-          "The backend instance '"
-              + instance
-              + "' has no coordination store, so it cannot be the home instance; set home= in etc/stillpoint.cfg to another instance.");
-    }
-    return acquire(instance, store);
+    return acquire(instance, services.coordination(instance));
   }
 
   private static <S> Lease<S> acquire(String instance, @Nullable Registration<S> registration) {

@@ -8,6 +8,7 @@ import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
 import io.stillpoint.engine.backend.guard.WriteFailures;
 import io.stillpoint.support.concurrent.Threads;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -39,6 +41,7 @@ public final class BackendServices {
   private final Map<String, InstanceServices> instances = new ConcurrentHashMap<>();
   private final Map<String, BackendMonitor> monitors = new ConcurrentHashMap<>();
   private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+  private final GenericStores genericStores = new GenericStores();
   private final boolean skipAdmission;
 
   /**
@@ -61,7 +64,19 @@ public final class BackendServices {
     this.skipAdmission = skipAdmission;
   }
 
-  /** Registers a storage service with the properties described in {@link BackendProperties}. */
+  /**
+   * Names this server in the generic metadata stores. Call it before one is changed.
+   *
+   * @param dataFolder null if the server has none
+   */
+  public void identifyServer(String id, @Nullable Path dataFolder) {
+    genericStores.identifyServer(id, dataFolder);
+  }
+
+  /**
+   * Registers a storage service with the properties described in {@link BackendProperties}. Unless
+   * the instance has a coordination store by now, it gets the generic one.
+   */
   public void addStorage(StorageEngine storage, Map<String, ?> properties) {
     add(
         storage,
@@ -74,16 +89,21 @@ public final class BackendServices {
         properties,
         "StorageEngine",
         InstanceServices::storage,
-        skipAdmission);
+        skipAdmission,
+        (services, added) -> {
+          if (services.coordination().current() == null) {
+            genericStores.attach(added);
+          }
+        });
   }
 
   public void updateStorage(StorageEngine storage, Map<String, ?> properties) {
-    update(storage, properties, InstanceServices::storage);
+    update(storage, properties, InstanceServices::storage, genericStores::update);
   }
 
   /** Stops leasing a storage service, then drains and aborts it in the background. */
   public void removeStorage(StorageEngine storage) {
-    remove(storage, InstanceServices::storage, StorageEngine::abort);
+    remove(storage, InstanceServices::storage, genericStores::detach, StorageEngine::abort);
   }
 
   /** Registers a coordination store. It skips admission, which reads the cluster ID from it. */
@@ -94,16 +114,17 @@ public final class BackendServices {
         properties,
         "CoordinationStore",
         InstanceServices::coordination,
-        true);
+        true,
+        (services, added) -> services.storage().all().forEach(genericStores::detachIfUnused));
   }
 
   public void updateCoordination(CoordinationStore store, Map<String, ?> properties) {
-    update(store, properties, InstanceServices::coordination);
+    update(store, properties, InstanceServices::coordination, updated -> {});
   }
 
   /** Stops leasing a coordination store. Aborting the instance's storage also ends its calls. */
   public void removeCoordination(CoordinationStore store) {
-    remove(store, InstanceServices::coordination, removed -> {});
+    remove(store, InstanceServices::coordination, removed -> {}, drained -> {});
   }
 
   /**
@@ -151,10 +172,15 @@ public final class BackendServices {
     return services == null ? null : services.storage().current();
   }
 
-  /** Returns the current coordination store registration of an instance, or null. */
+  /** Returns the registration of an instance's own or generic coordination store, or null. */
   @Nullable Registration<CoordinationStore> coordination(String instance) {
     InstanceServices services = get(instance);
-    return services == null ? null : services.coordination().current();
+    if (services == null) {
+      return null;
+    }
+    Registration<StorageEngine> storage = services.storage().current();
+    Registration<CoordinationStore> generic = storage == null ? null : genericStores.find(storage);
+    return generic != null ? generic : services.coordination().current();
   }
 
   /** Returns the services of an instance, or null if the name was never registered. */
@@ -173,6 +199,7 @@ public final class BackendServices {
    * @param kind the service type, for messages
    * @param candidates selects an instance's services of that type
    * @param admitted whether the service skips admission
+   * @param prepare called before the service can be leased
    */
   private <S> void add(
       S service,
@@ -180,7 +207,8 @@ public final class BackendServices {
       Map<String, ?> properties,
       String kind,
       Function<InstanceServices, ServiceCandidates<S>> candidates,
-      boolean admitted) {
+      boolean admitted,
+      BiConsumer<InstanceServices, Registration<S>> prepare) {
     InstanceProperties declared;
     try {
       declared = InstanceProperties.of(properties);
@@ -199,9 +227,10 @@ public final class BackendServices {
     } else if (candidates.apply(services).isTaken()) {
       LOG.error("{}", duplicateNameMessage(declared, kind));
     }
-    candidates
-        .apply(services)
-        .add(new Registration<>(service, guard.apply(declared), declared, rejection, admitted));
+    Registration<S> registration =
+        new Registration<>(service, guard.apply(declared), declared, rejection, admitted);
+    prepare.accept(services, registration);
+    candidates.apply(services).add(registration);
     services.updateBulkheadLimit();
     notifyListeners(declared.name());
   }
@@ -209,7 +238,8 @@ public final class BackendServices {
   private <S> void update(
       S service,
       Map<String, ?> properties,
-      Function<InstanceServices, ServiceCandidates<S>> candidates) {
+      Function<InstanceServices, ServiceCandidates<S>> candidates,
+      Consumer<Registration<S>> onUpdated) {
     for (Map.Entry<String, InstanceServices> entry : instances.entrySet()) {
       Registration<S> registration = candidates.apply(entry.getValue()).find(service);
       if (registration == null) {
@@ -231,6 +261,7 @@ public final class BackendServices {
         LOG.error(
             "{} The instance '{}' keeps its previous properties.", e.getMessage(), entry.getKey());
       }
+      onUpdated.accept(registration);
       candidates.apply(entry.getValue()).reselect();
       entry.getValue().updateBulkheadLimit();
       notifyListeners(entry.getKey());
@@ -243,13 +274,17 @@ public final class BackendServices {
    * @param abort called once the service has drained, or its grace period has expired
    */
   private <S> void remove(
-      S service, Function<InstanceServices, ServiceCandidates<S>> candidates, Consumer<S> abort) {
+      S service,
+      Function<InstanceServices, ServiceCandidates<S>> candidates,
+      Consumer<Registration<S>> onRemoved,
+      Consumer<S> abort) {
     for (Map.Entry<String, InstanceServices> entry : instances.entrySet()) {
       Registration<S> registration = candidates.apply(entry.getValue()).remove(service);
       if (registration == null) {
         continue;
       }
       registration.gate().close();
+      onRemoved.accept(registration);
       entry.getValue().updateBulkheadLimit();
       notifyListeners(entry.getKey());
       // Backends must survive an engine restart, so do not abort them during shutdown.
@@ -266,6 +301,7 @@ public final class BackendServices {
       services.storage().all().forEach(registration -> registration.gate().close());
       services.coordination().all().forEach(registration -> registration.gate().close());
     }
+    genericStores.close();
   }
 
   /** Accepts the server's contract version and its earlier minor versions (RT-7). */

@@ -48,11 +48,6 @@ public final class InstanceAdmission {
     return Optional.ofNullable(services.storage(instance)).map(Registration::rejection);
   }
 
-  /** Returns whether the instance has registered a coordination store. */
-  public boolean canBeHome(String instance) {
-    return services.coordination(instance) != null;
-  }
-
   /** Returns why the instance's database is {@linkplain Verdict.Kind#REFUSED refused}, if it is. */
   public Optional<String> refusal(String instance) {
     return Optional.ofNullable(services.storage(instance))

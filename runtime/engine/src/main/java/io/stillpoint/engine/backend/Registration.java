@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class Registration<S> {
   private final S service;
   private final S guarded;
-  private final Gate gate = new Gate();
+  private final Gate gate;
   private volatile InstanceProperties properties;
   private volatile Verdict verdict;
   private volatile @Nullable String rejection;
@@ -27,12 +27,30 @@ final class Registration<S> {
       InstanceProperties properties,
       @Nullable String rejection,
       boolean admitted) {
+    this(service, guarded, properties, rejection, admitted, new Gate());
+  }
+
+  private Registration(
+      S service,
+      S guarded,
+      InstanceProperties properties,
+      @Nullable String rejection,
+      boolean admitted,
+      Gate gate) {
+    this.gate = gate;
     this.service = Objects.requireNonNull(service, "service");
     this.guarded = Objects.requireNonNull(guarded, "lent");
     this.properties = Objects.requireNonNull(properties, "properties");
     this.rejection = rejection;
     this.verdict = admitted ? Verdict.ADMITTED : Verdict.UNVERIFIED;
     updateProblem();
+  }
+
+  /**
+   * Registers a service that is built on this one. It is drained with it, but needs no admission.
+   */
+  <C> Registration<C> companion(C companion) {
+    return new Registration<>(companion, companion, properties, rejection, true, gate);
   }
 
   S service() {

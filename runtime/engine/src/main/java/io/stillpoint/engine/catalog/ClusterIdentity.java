@@ -46,7 +46,7 @@ public final class ClusterIdentity {
    * unavailable.
    *
    * @throws io.stillpoint.protocol.error.ServiceException if the ID is not cached and the home
-   *     instance is unavailable or has no coordination store
+   *     instance is unavailable
    */
   public String id(Deadline deadline) {
     String name = home.get();
@@ -65,8 +65,6 @@ public final class ClusterIdentity {
    * Leases the home instance's storage even before admission, which itself needs the cluster ID.
    */
   private Lease<StorageEngine> lease(String name) {
-    // Fail before joining if the instance has no coordination store and so cannot be the home.
-    backends.leaseCoordination(name).close();
     Lease<StorageEngine> unadmitted = backends.admission().lease(name);
     return unadmitted == null ? backends.lease(name) : unadmitted;
   }

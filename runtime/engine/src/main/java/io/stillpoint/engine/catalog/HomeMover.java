@@ -52,10 +52,6 @@ public record HomeMover(
     try (Lease<StorageEngine> storage = backends.lease(target)) {
       require(storage.properties().durable(), "The instance '%s' is in memory.", target);
     }
-    require(
-        backends.admission().canBeHome(target),
-        "The backend of '%s' cannot hold a metadata store.",
-        target);
     registry.locator().exclusively(TIMEOUT, () -> move(target));
     onStep.accept(Step.COMPLETED);
   }

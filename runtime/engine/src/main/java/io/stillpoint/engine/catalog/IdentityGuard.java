@@ -9,6 +9,8 @@ import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.metadata.GenericStore;
+import io.stillpoint.support.metadata.Member;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -87,10 +89,17 @@ public final class IdentityGuard implements ChangeGuard {
   @Override
   public Optional<String> verify(
       String instance, String location, StorageEngine storage, @Nullable CoordinationStore store) {
-    try {
+    // The check only reads, so the generic store creates nothing and does not join.
+    Member reader = new Member(registry.servers().id(), null, false);
+    try (GenericStore generic = new GenericStore(storage, () -> reader)) {
       return registry
           .identities()
-          .verify(instance, location, storage, store, Deadline.after(TIMEOUT));
+          .verify(
+              instance,
+              location,
+              storage,
+              store != null ? store : generic,
+              Deadline.after(TIMEOUT));
     } catch (ServiceException | StorageException e) {
       throw new AdminException(Throwables.message(e));
     }

@@ -16,6 +16,8 @@ import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.config.IdentityFile;
+import io.stillpoint.support.metadata.GenericStore;
+import io.stillpoint.support.metadata.StoreLostException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +51,7 @@ public final class InstanceIdentities {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceIdentities.class);
 
   /** The row of the metadata store that holds the store's ID. */
-  static final String COLLECTION = "store";
+  static final String COLLECTION = GenericStore.MOVE_COLLECTION;
 
   static final String KEY = "id";
 
@@ -115,15 +117,22 @@ public final class InstanceIdentities {
 
   /** Decides on an instance that awaits admission. Unless it is rejected, this can be repeated. */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
+    try {
+      decide(lease, deadline);
+    } catch (StorageException e) {
+      if (!StoreLostException.isCauseOf(e) || !registry.isHome(lease.properties().name())) {
+        throw e;
+      }
+      backends.admission().reject(lease, Throwables.message(e));
+    }
+  }
+
+  private void decide(Lease<StorageEngine> lease, Deadline deadline) {
     InstanceProperties instance = lease.properties();
-    if (folder != null && leadsToStore(instance.name(), deadline)) {
+    if (folder != null && leadsToStore(instance, deadline)) {
       registry.locator().locate(instance.name(), deadline);
     }
     boolean home = folder != null && registry.isHome(instance.name());
-    if (home && !homeVerified && !backends.admission().canBeHome(instance.name())) {
-      backends.admission().reject(lease, cannotBeHome(instance.name()));
-      return;
-    }
     try (Lease<CoordinationStore> store =
         home ? backends.leaseCoordination(instance.name()) : null) {
       Optional<String> problem =
@@ -160,14 +169,20 @@ public final class InstanceIdentities {
   }
 
   /** Returns whether an instance is the home, or has replaced a home that was since restored. */
-  private boolean leadsToStore(String instance, Deadline deadline) {
-    boolean hasStore = backends.admission().canBeHome(instance);
-    if (!hasStore || registry.isHome(instance) || !homeVerified || boundHome().isEmpty()) {
-      return hasStore && registry.isHome(instance);
+  private boolean leadsToStore(InstanceProperties instance, Deadline deadline) {
+    boolean home = registry.isHome(instance.name());
+    if (home || !instance.durable() || !homeVerified || boundHome().isEmpty()) {
+      return home;
     }
-    try (Lease<CoordinationStore> store = backends.leaseCoordination(instance)) {
+    try (Lease<CoordinationStore> store = backends.leaseCoordination(instance.name())) {
       return succeeds(store.service(), boundHome().orElseThrow().store(), deadline)
           && MoveMarker.read(store.service(), deadline).isEmpty();
+    } catch (StorageException e) {
+      if (StoreLostException.isCauseOf(e)) {
+        // A former home can still serve its tables.
+        return false;
+      }
+      throw e;
     }
   }
 
@@ -284,9 +299,7 @@ public final class InstanceIdentities {
           "home=%s: no such instance is serving. Correct the name, or restart the server."
               .formatted(instance));
     }
-    return backends.admission().canBeHome(instance)
-        ? Optional.empty()
-        : Optional.of(cannotBeHome(instance));
+    return Optional.empty();
   }
 
   /**
@@ -463,11 +476,6 @@ public final class InstanceIdentities {
       // Another server was first.
       return storeId(store, deadline).orElseThrow(() -> e);
     }
-  }
-
-  private static String cannotBeHome(String instance) {
-    return "home=%s: its backend cannot hold the metadata store. Name another instance in etc/stillpoint.cfg."
-        .formatted(instance);
   }
 
   private static ServiceException unverified(String home) {

@@ -8,6 +8,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.support.metadata.GenericStore;
 import java.util.Optional;
 
 /**
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param revision the revision of the row, or 0 if not yet stored
  */
 record MoveMarker(State state, String peer, String peerStore, long revision) {
-  static final String KEY = "move";
+  static final String KEY = GenericStore.MOVE_KEY;
 
   enum State {
     /** The source before the commit point. Deleting the marker aborts the move. */

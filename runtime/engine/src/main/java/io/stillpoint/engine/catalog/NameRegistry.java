@@ -71,6 +71,7 @@ public final class NameRegistry {
     identities = new InstanceIdentities(directory, this, home, folder);
     timelines = new Timelines(directory, this, folder);
     servers = new ServerRegistry(this, folder);
+    directory.services().identifyServer(servers.id(), folder);
     locator = new HomeLocator(directory, home, relocate, identities);
     if (dataFolder != null) {
       directory.services().addListener(this::onInstanceChanged);

@@ -2,15 +2,19 @@ package io.stillpoint.engine.backend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.metadata.GenericStore;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,15 +87,18 @@ class BackendDirectoryTest {
 
   @Test
   @Tag("VEND-2")
-  void rejectsHomeWithoutCoordinationStore() {
+  void offersGenericStoreOnlyToBackendWithoutItsOwn() {
     directory.services().addStorage(new Storage().service, properties("mem"));
-    ServiceException error =
-        assertThrows(ServiceException.class, () -> directory.leaseCoordination("mem"));
-    assertEquals(ErrorType.SERVICE_UNAVAILABLE, error.type());
-    assertEquals(
-        "The backend instance 'mem' has no coordination store, so it cannot be the home"
-            + " instance; set home= in etc/stillpoint.cfg to another instance.",
-        error.getMessage());
+    try (Lease<CoordinationStore> lease = directory.leaseCoordination("mem")) {
+      assertInstanceOf(GenericStore.class, lease.service());
+    }
+
+    try (TestBackend own = TestBackend.inMemory()) {
+      directory.services().addCoordination(own.coordination(), properties("local"));
+      directory.services().addStorage(new Storage().service, properties("local"));
+      directory.services().removeCoordination(own.coordination());
+      assertThrows(ServiceException.class, () -> directory.leaseCoordination("local"));
+    }
   }
 
   @Test

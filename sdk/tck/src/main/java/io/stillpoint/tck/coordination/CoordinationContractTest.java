@@ -16,6 +16,11 @@ public abstract class CoordinationContractTest extends ContractTest {
   /** A lease or delay that outlasts any test. */
   static final Duration ONE_HOUR = Duration.ofHours(1);
 
+  @Override
+  protected final boolean needsCoordinationStore() {
+    return true;
+  }
+
   final JobQueue jobs() {
     return coordinationStore().jobs();
   }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
-import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that intents are idempotent by key and mutually exclusive by scope. */
 @Tag("COORD-3")
-public abstract class IntentsContract extends ContractTest {
+public abstract class IntentsContract extends CoordinationContractTest {
   private Intents intents() {
     return coordinationStore().intents();
   }

@@ -179,7 +179,8 @@ public abstract class JobQueueContract extends CoordinationContractTest {
   /** Counts claims and completions in the test, independently of the job rows. */
   @Test
   void workersCompleteEachJobOnce() throws Exception {
-    for (int i = 0; i < JOBS; i++) {
+    int jobs = backendUnderTest().repetitions(JOBS);
+    for (int i = 0; i < jobs; i++) {
       addJob("job " + i);
     }
     Map<String, Integer> claims = new ConcurrentHashMap<>();
@@ -204,7 +205,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
         "no job is claimed twice within its lease",
         claims.values().stream().allMatch(count -> count == 1),
         () -> claims);
-    requireEqual("COORD-5/all-done", "every job is completed", JOBS, completions.size());
+    requireEqual("COORD-5/all-done", "every job is completed", jobs, completions.size());
     require(
         "COORD-5/completed-once",
         "no job is completed twice",

@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.tck.harness.ContractTest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,11 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies the compare-and-set semantics of the versioned key-value store. */
 @Tag("COORD-1")
-public abstract class KeyValueContract extends ContractTest {
-  private VersionedKeyValueStore keyValues() {
-    return coordinationStore().keyValues();
-  }
-
+public abstract class KeyValueContract extends CoordinationContractTest {
   @Test
   void createsReadsUpdatesAndDeletesRow() {
     VersionedRow created = keyValues().create("c", "k", text("1"), defaultDeadline());

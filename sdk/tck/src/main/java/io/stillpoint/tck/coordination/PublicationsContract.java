@@ -210,7 +210,7 @@ public abstract class PublicationsContract extends CoordinationContractTest {
   @Test
   void neverPublishesAfterSourceChanged() throws Exception {
     VersionedRow row = source("a");
-    for (int round = 0; round < 40; round++) {
+    for (int round = 0; round < backendUnderTest().repetitions(40); round++) {
       String name = "p" + round;
       VersionedRow read = row;
       List<Callable<Boolean>> callers = new ArrayList<>();

@@ -1,5 +1,5 @@
 /**
- * Contract tests for {@code io.stillpoint.api.coordination}. They apply only to backends that can
- * hold the metadata store.
+ * Contract tests for {@code io.stillpoint.api.coordination}. They test a backend's own store, or
+ * else the server's generic one on that backend.
  */
 package io.stillpoint.tck.coordination;

@@ -68,6 +68,19 @@ public abstract class ContractTest {
                             + " or an enclosing class must implement BackendSource"))
             .backend();
     instance = backend.open();
+    if (needsCoordinationStore() && instance.coordination() == null) {
+      WithGenericStore generic = new WithGenericStore(backend);
+      backend = generic;
+      BackendUnderTest.Instance plain = instance;
+      // Whether or not it succeeds, the next call takes over the closing of the instance.
+      instance = null;
+      instance = generic.attach(plain);
+    }
+  }
+
+  /** Returns whether a backend without a coordination store gets the server's generic one. */
+  protected boolean needsCoordinationStore() {
+    return false;
   }
 
   @AfterEach

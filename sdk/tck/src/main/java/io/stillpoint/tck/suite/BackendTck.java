@@ -149,19 +149,15 @@ public abstract class BackendTck implements BackendSource {
   class NoSnapshots extends UnsupportedSnapshotsContract {}
 
   @Nested
-  @Needs(Feature.COORDINATION)
   class RevisionRows extends KeyValueContract {}
 
   @Nested
-  @Needs(Feature.COORDINATION)
   class IntentRows extends IntentsContract {}
 
   @Nested
-  @Needs(Feature.COORDINATION)
   class Transfers extends TransferContract {}
 
   @Nested
-  @Needs(Feature.COORDINATION)
   class Jobs extends JobQueueContract {}
 
   @Nested
@@ -169,11 +165,10 @@ public abstract class BackendTck implements BackendSource {
   class Owners extends OwnershipContract {}
 
   @Nested
-  @Needs(Feature.COORDINATION)
   class Published extends PublicationsContract {}
 
   @Nested
-  @Needs({Feature.COORDINATION, Feature.DURABLE})
+  @Needs(Feature.DURABLE)
   class Recoveries extends RecoveryContract {}
 
   @Nested

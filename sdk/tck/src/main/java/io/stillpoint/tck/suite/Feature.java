@@ -12,8 +12,8 @@ public enum Feature {
   SNAPSHOTS("the backend has no snapshots"),
   /** The instance refuses every snapshot as unsupported. */
   NO_SNAPSHOTS("the backend has snapshots"),
-  /** The instance has a coordination store. */
-  COORDINATION("the backend has no coordination store");
+  /** The instance has a coordination store. Without one, the contracts test the generic store. */
+  COORDINATION("the backend has no coordination store of its own");
 
   /** Why a contract that needs this feature does not apply. */
   final String absence;

@@ -29,6 +29,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.metadata.GenericStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -225,9 +226,16 @@ public final class GuardedStorage implements StorageEngine {
     return read("describe", deadline, () -> storage.describe(table, deadline));
   }
 
+  /** Hides the tables of the generic metadata store, whose documents are not table definitions. */
   @Override
   public List<StoredTable> tables(Deadline deadline) {
-    return read("tables", deadline, () -> storage.tables(deadline));
+    return read(
+        "tables",
+        deadline,
+        () ->
+            storage.tables(deadline).stream()
+                .filter(table -> !GenericStore.owns(table.id()))
+                .toList());
   }
 
   @Override
@@ -277,8 +285,9 @@ public final class GuardedStorage implements StorageEngine {
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
     CompletionStage<CommitOutcome> commit =
         start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
-    if (batch.changes().get(0).table().equals(SystemTables.STAMPS.id())) {
-      // A small stamp can succeed on a full disk, which must not hide the clients' failures.
+    TableId table = batch.changes().get(0).table();
+    if (table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table)) {
+      // A stamp or heartbeat can succeed on a full disk, which must not hide the clients' failures.
       return commit;
     }
     return commit

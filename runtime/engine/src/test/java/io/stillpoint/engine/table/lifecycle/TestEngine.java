@@ -136,8 +136,8 @@ public final class TestEngine implements AutoCloseable {
     if (shared) {
       properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
     }
-    backends.services().addStorage(storage, properties);
     backends.services().addCoordination(coordination, properties(instance));
+    backends.services().addStorage(storage, properties);
   }
 
   public static Map<String, Object> properties(String instance) {

@@ -1,0 +1,79 @@
+package io.stillpoint.engine.backend;
+
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.support.metadata.GenericStore;
+import io.stillpoint.support.metadata.Member;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a {@link GenericStore} to each storage service whose backend has registered no coordination
+ * store before it. The choice lasts as long as the storage service, so an instance whose own store
+ * is withdrawn for a moment does not get an empty one instead. Thread safe.
+ */
+final class GenericStores {
+  private final Map<Registration<StorageEngine>, Attached> stores = new ConcurrentHashMap<>();
+  private volatile Server server = new Server(UUID.randomUUID().toString(), null);
+
+  private record Attached(GenericStore store, Registration<CoordinationStore> registration) {}
+
+  private record Server(String id, @Nullable Path dataFolder) {}
+
+  void identifyServer(String id, @Nullable Path dataFolder) {
+    server = new Server(id, dataFolder);
+  }
+
+  void attach(Registration<StorageEngine> storage) {
+    GenericStore store = new GenericStore(storage.guarded(), () -> member(storage.properties()));
+    stores.put(storage, new Attached(store, storage.companion(store)));
+  }
+
+  private Member member(InstanceProperties instance) {
+    Path folder = server.dataFolder();
+    return new Member(
+        server.id(),
+        folder == null || !instance.durable()
+            ? null
+            : folder.resolve("data").resolve(instance.name() + "-epoch"),
+        instance.updateMode() == UpdateMode.OVERLAPPING);
+  }
+
+  @Nullable Registration<CoordinationStore> find(Registration<StorageEngine> storage) {
+    Attached attached = stores.get(storage);
+    return attached == null ? null : attached.registration();
+  }
+
+  /** Passes on a change of the storage service's properties. */
+  void update(Registration<StorageEngine> storage) {
+    Registration<CoordinationStore> store = find(storage);
+    if (store != null) {
+      store.update(storage.properties(), storage.rejection());
+    }
+  }
+
+  /** Gives way to a store that the backend registers late, unless the generic one is in use. */
+  void detachIfUnused(Registration<StorageEngine> storage) {
+    Attached attached = stores.get(storage);
+    if (attached != null && !attached.store().isInUse()) {
+      detach(storage);
+    }
+  }
+
+  /** Does not block. The server stays in the roster, because a new service usually follows. */
+  void detach(Registration<StorageEngine> storage) {
+    Attached attached = stores.remove(storage);
+    if (attached != null) {
+      attached.store().stop();
+    }
+  }
+
+  /** Leaves the roster of each store that is in use, which takes at most two seconds. */
+  void close() {
+    stores.values().forEach(attached -> attached.store().close());
+  }
+}
