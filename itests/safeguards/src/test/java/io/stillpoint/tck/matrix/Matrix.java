@@ -47,9 +47,10 @@ final class Matrix {
     }
   }
 
+  /** Returns the rows that an installed server can run too. */
   static List<Row> rows() {
     List<Row> rows = new ArrayList<>();
-    for (Store store : Store.values()) {
+    for (Store store : Store.sql()) {
       rows.addAll(RevisionRows.of(store));
       rows.addAll(PublicationRows.of(store));
       rows.addAll(IntentRows.of(store));

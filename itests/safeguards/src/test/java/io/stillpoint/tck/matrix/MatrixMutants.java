@@ -35,7 +35,8 @@ public final class MatrixMutants {
                 pauseBeforeCommit(),
                 pauseInMigration2(),
                 defaultIsolation(null)));
-    for (Store store : Store.values()) {
+    all.addAll(GenericStoreRows.mutants());
+    for (Store store : Store.sql()) {
       all.addAll(
           List.of(
               noRevisionCheck(store),

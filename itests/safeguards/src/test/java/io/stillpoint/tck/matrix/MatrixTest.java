@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -54,7 +55,9 @@ class MatrixTest {
   @Tag("COORD-10")
   void rowsMatchExpectations() throws Exception {
     List<Row> rows =
-        Matrix.rows().stream().filter(row -> ROWS.matcher(row.title()).find()).toList();
+        Stream.concat(Matrix.rows().stream(), GenericStoreRows.all().stream())
+            .filter(row -> ROWS.matcher(row.title()).find())
+            .toList();
 
     ScratchServer server = server();
     List<Matrix.Outcome> outcomes =

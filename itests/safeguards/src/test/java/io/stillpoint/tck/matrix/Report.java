@@ -54,8 +54,8 @@ final class Report {
                   expected,
                   read.replaceAll("\\s+", " "),
                   outcome.verdict().name(),
-                  row.store() == Store.SQLITE ? versions.sqlite3() : versions.psql(),
-                  row.store() == Store.SQLITE ? versions.sqlite() : versions.postgres(),
+                  versions.reader(row.store()),
+                  versions.database(row.store()),
                   versions.commit(),
                   versions.uncommitted()))
           .append('\n');

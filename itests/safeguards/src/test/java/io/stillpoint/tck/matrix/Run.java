@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.tck.mutant.Mutant;
 import io.stillpoint.tck.mutant.MutantCompiler;
+import io.stillpoint.tck.process.GenericWorker;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,15 @@ final class Run implements AutoCloseable {
   private final String mutatedClasses;
   private final ScratchServer server;
   private final String database;
+
+  /** A row has either a reader of SQL or a generic database. The other is null. */
   private final IndependentReader reader;
+
+  private final GenericDatabase genericDatabase;
+
+  /** The epoch file of each client of a generic database. */
+  private final Map<WorkerProcess, Path> marks = new HashMap<>();
+
   private final List<WorkerProcess> clients = new ArrayList<>();
   private final Map<String, String> observations = new LinkedHashMap<>();
 
@@ -53,7 +63,12 @@ final class Run implements AutoCloseable {
       MutantCompiler.compile(row.removed(), folder);
       mutatedClasses = folder.resolve("classes").toString();
     }
-    if (row.store() == Store.POSTGRES) {
+    genericDatabase =
+        Store.sql().contains(row.store()) ? null : GenericDatabase.create(row.store());
+    if (genericDatabase != null) {
+      database = null;
+      reader = null;
+    } else if (row.store() == Store.POSTGRES) {
       database = server.create();
       reader = IndependentReader.postgres(server.address(database), forceJdbc);
     } else {
@@ -77,6 +92,10 @@ final class Run implements AutoCloseable {
 
   String database() {
     return database;
+  }
+
+  GenericDatabase genericDatabase() {
+    return genericDatabase;
   }
 
   ScratchServer server() {
@@ -157,6 +176,9 @@ final class Run implements AutoCloseable {
 
   private WorkerProcess launch(Address address, String classes, List<String> options)
       throws IOException {
+    if (genericDatabase != null) {
+      return launchGeneric(folder.resolve("mark" + clients.size()), classes);
+    }
     List<String> arguments =
         row.store() == Store.SQLITE
             ? List.of("sqlite", file().toString())
@@ -164,6 +186,23 @@ final class Run implements AutoCloseable {
     WorkerProcess client = WorkerProcess.launch(arguments, classes, options);
     clients.add(client);
     return client;
+  }
+
+  private WorkerProcess launchGeneric(Path mark, String classes) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(mark.toString(), row.store().name()));
+    arguments.addAll(genericDatabase.settings());
+    WorkerProcess client = WorkerProcess.launch(GenericWorker.class, arguments, classes, List.of());
+    clients.add(client);
+    marks.put(client, mark);
+    return client;
+  }
+
+  /** Kills a client of a generic database, and starts another as the same server. */
+  WorkerProcess restart(WorkerProcess client) throws Exception {
+    client.kill();
+    WorkerProcess next = launchGeneric(marks.get(client), mutatedClasses);
+    next.awaitReady();
+    return next;
   }
 
   /** Starts a helper program without waiting. */
@@ -253,6 +292,10 @@ final class Run implements AutoCloseable {
   @Override
   public void close() throws IOException, SQLException {
     clients.forEach(WorkerProcess::close);
+    if (genericDatabase != null) {
+      genericDatabase.close();
+      return;
+    }
     reader.close();
     if (database != null) {
       server.drop(database);

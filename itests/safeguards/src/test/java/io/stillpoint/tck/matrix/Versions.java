@@ -48,6 +48,22 @@ record Versions(
     }
   }
 
+  String database(Store store) {
+    return switch (store) {
+      case SQLITE -> sqlite;
+      case POSTGRES -> postgres;
+      case MONGODB, CASSANDRA -> GenericDatabase.version(store);
+    };
+  }
+
+  String reader(Store store) {
+    return switch (store) {
+      case SQLITE -> sqlite3;
+      case POSTGRES -> psql;
+      case MONGODB, CASSANDRA -> "the database's Java driver";
+    };
+  }
+
   private static String of(Connection connection) throws Exception {
     DatabaseMetaData data = connection.getMetaData();
     return data.getDatabaseProductName()

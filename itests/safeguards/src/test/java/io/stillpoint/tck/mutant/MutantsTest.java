@@ -26,6 +26,7 @@ class MutantsTest {
           BatchMutants.all(),
           OwnerMutants.all(),
           CoordinationMutants.all(),
+          GenericStoreMutants.all(),
           MongoMutants.all(),
           CassandraMutants.all(),
           RocksMutants.all(),

@@ -52,9 +52,9 @@ final class Worker {
   private FencingToken token;
   private Duration timeout = Duration.ofSeconds(30);
 
-  private Worker(Services instance) {
-    store = instance.coordination();
-    swapOwners = new SwapOwners(instance.storage());
+  private Worker(CoordinationStore store, StorageEngine storage) {
+    this.store = store;
+    swapOwners = new SwapOwners(storage);
   }
 
   /** The services of an instance. */
@@ -66,7 +66,12 @@ final class Worker {
     if (!serving.await(30, TimeUnit.SECONDS)) {
       throw new IllegalStateException("the instance did not start within 30 s");
     }
-    Worker worker = new Worker(instance);
+    serve(instance.coordination(), instance.storage());
+  }
+
+  /** Executes commands until the input ends, and then exits. */
+  static void serve(CoordinationStore store, StorageEngine storage) throws Exception {
+    Worker worker = new Worker(store, storage);
     System.out.println("ready");
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -206,6 +211,13 @@ final class Worker {
       case "cas" -> cas(command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]));
       case "set" -> set(command[1], Long.parseLong(command[2]), command[3]);
       case "publish" -> describe(store.publications().publish(publication(command), newDeadline()));
+      case "ownerpublish" -> {
+        NewPublication plain = publication(command);
+        NewPublication fenced =
+            new NewPublication(
+                plain.name(), plain.digest(), plain.sources(), plain.parts(), Optional.of(token));
+        yield describe(store.publications().publish(fenced, newDeadline()));
+      }
       case "longpublish" -> longPublish(command);
       case "end" ->
           String.valueOf(store.intents().complete(command[1], Bytes.EMPTY, newDeadline()));

@@ -117,20 +117,9 @@ public final class InstanceIdentities {
 
   /** Decides on an instance that awaits admission. Unless it is rejected, this can be repeated. */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
-    try {
-      decide(lease, deadline);
-    } catch (StorageException e) {
-      if (!StoreLostException.isCauseOf(e) || !registry.isHome(lease.properties().name())) {
-        throw e;
-      }
-      backends.admission().reject(lease, Throwables.message(e));
-    }
-  }
-
-  private void decide(Lease<StorageEngine> lease, Deadline deadline) {
     InstanceProperties instance = lease.properties();
-    if (folder != null && leadsToStore(instance, deadline)) {
-      registry.locator().locate(instance.name(), deadline);
+    if (folder != null && !locateStore(lease, deadline)) {
+      return;
     }
     boolean home = folder != null && registry.isHome(instance.name());
     try (Lease<CoordinationStore> store =
@@ -168,6 +157,29 @@ public final class InstanceIdentities {
     }
   }
 
+  /** Takes the first look at an instance's store. Returns false if that rejects the instance. */
+  private boolean locateStore(Lease<StorageEngine> lease, Deadline deadline) {
+    String name = lease.properties().name();
+    try {
+      if (leadsToStore(lease.properties(), deadline)) {
+        registry.locator().locate(name, deadline);
+      }
+      return true;
+    } catch (StorageException e) {
+      if (!StoreLostException.isCauseOf(e)) {
+        // The backend may be reporting a loss in its own words, so the operator must see them.
+        String reason = "The metadata store on the instance '%s' cannot be read. %s";
+        backends.admission().decide(lease, Verdict.pending(reason.formatted(name, e.getMessage())));
+        throw e;
+      } else if (registry.isHome(name)) {
+        backends.admission().reject(lease, Throwables.message(e));
+        return false;
+      }
+      // A former home can still serve its tables.
+      return true;
+    }
+  }
+
   /** Returns whether an instance is the home, or has replaced a home that was since restored. */
   private boolean leadsToStore(InstanceProperties instance, Deadline deadline) {
     boolean home = registry.isHome(instance.name());
@@ -177,12 +189,6 @@ public final class InstanceIdentities {
     try (Lease<CoordinationStore> store = backends.leaseCoordination(instance.name())) {
       return succeeds(store.service(), boundHome().orElseThrow().store(), deadline)
           && MoveMarker.read(store.service(), deadline).isEmpty();
-    } catch (StorageException e) {
-      if (StoreLostException.isCauseOf(e)) {
-        // A former home can still serve its tables.
-        return false;
-      }
-      throw e;
     }
   }
 

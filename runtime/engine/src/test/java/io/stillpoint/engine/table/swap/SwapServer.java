@@ -121,8 +121,8 @@ final class SwapServer implements AutoCloseable {
     recovery = new RecoveryAdmin(backends, registry, directory);
     instances.forEach(
         (name, backend) -> {
-          if (name.equals("local") || folder != null) {
-            // Only the home instance needs a coordination store.
+          if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
+            // The other instances get the generic store, which only a home instance uses.
             backends.services().addCoordination(backend.coordination(), properties(name));
           }
           backends.services().addStorage(backend.storage(), properties(name));
