@@ -2,7 +2,6 @@ package io.stillpoint.system.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
 import com.mongodb.client.MongoDatabase;
@@ -15,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,8 +111,14 @@ class GenericHomeIT {
       emptyTables.run();
       Workloads.await("the loss is reported", () -> a.shell("health:check").contains(loss));
       a.stop();
-      String refusal = assertThrows(AssertionError.class, a::start).getMessage();
-      assertTrue(refusal.contains(loss), refusal);
+      int earlier = a.output().length();
+      // The start either fails or keeps waiting, depending on how the backend reports the loss.
+      FutureTask<AssertionError> start =
+          new FutureTask<>(() -> assertThrows(AssertionError.class, a::start));
+      new Thread(start).start();
+      Workloads.await("the start reports the loss", () -> a.output().indexOf(loss, earlier) >= 0);
+      a.kill();
+      start.get(1, TimeUnit.MINUTES);
     }
   }
 

@@ -27,8 +27,10 @@ import java.util.function.Function;
  * the tokens are needed for safety.
  */
 final class GenericJobs implements JobQueue {
-  /** The jobs that a claim reads at a time. */
-  private static final int CLAIM_PAGE = 32;
+  /** How many jobs a claim reads at first, and then at a time. Long-running jobs come first. */
+  private static final int FIRST_PAGE = 16;
+
+  private static final int LATER_PAGES = 1_000;
 
   /** Keeps a purge within any backend's batch limits. */
   private static final int MAX_PURGED = 100;
@@ -113,8 +115,8 @@ final class GenericJobs implements JobQueue {
   private Optional<Located> findClaimable(Transaction transaction, String queue) {
     Sequence jobs = unfinishedJobs(queue);
     Set<String> held = new HashSet<>();
-    List<Stored> page = jobs.oldest(transaction, CLAIM_PAGE);
-    while (true) {
+    List<Stored> page = jobs.oldest(transaction, FIRST_PAGE);
+    for (int limit = FIRST_PAGE; ; limit = LATER_PAGES) {
       for (Stored each : page) {
         StoredJob stored = StoredJob.decode(each.value());
         if (isClaimable(stored, transaction.header().epoch())) {
@@ -123,11 +125,11 @@ final class GenericJobs implements JobQueue {
         }
         held.add(stored.job().id());
       }
-      if (page.size() < CLAIM_PAGE) {
+      if (page.size() < limit) {
         queue(queue).holds().retainOnly(held);
         return Optional.empty();
       }
-      page = jobs.after(transaction, page.get(CLAIM_PAGE - 1).key(), CLAIM_PAGE);
+      page = jobs.after(transaction, page.get(limit - 1).key(), LATER_PAGES);
     }
   }
 
@@ -249,9 +251,16 @@ final class GenericJobs implements JobQueue {
   }
 
   private static Optional<Located> locate(Transaction transaction, String id) {
+    // No key is reused, so a job that is found there needs no check of its ID's entry. A checkpoint
+    // is then a batch of one entry, which is the cheapest kind.
     return transaction
-        .get(byId(id))
+        .peek(byId(id))
         .map(Key::decode)
+        .flatMap(
+            key ->
+                transaction.get(key).isPresent()
+                    ? Optional.of(key)
+                    : transaction.get(byId(id)).map(Key::decode))
         .map(key -> new Located(key, StoredJob.decode(transaction.require(key))));
   }
 

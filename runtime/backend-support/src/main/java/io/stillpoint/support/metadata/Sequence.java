@@ -42,8 +42,7 @@ record Sequence(Key.Kind kind, String name) {
 
   /** Returns up to {@code limit} of the oldest values. The transaction does not depend on them. */
   List<Stored> oldest(Transaction transaction, int limit) {
-    Bounds bounds =
-        decode(Optional.ofNullable(transaction.peek(List.of(boundsKey())).get(boundsKey())));
+    Bounds bounds = decode(transaction.peek(boundsKey()));
     return bounds.start() == bounds.end()
         ? List.of()
         : transaction.scan(key(bounds.start()), limit);

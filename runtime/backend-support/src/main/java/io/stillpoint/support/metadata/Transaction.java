@@ -97,6 +97,10 @@ final class Transaction {
     return values;
   }
 
+  Optional<Bytes> peek(Key key) {
+    return Optional.ofNullable(peek(List.of(key)).get(key));
+  }
+
   /** Scans a partition. The transaction depends only on the values passed to {@link #expect}. */
   List<Stored> scan(Key first, int limit) {
     return source.scan(first, limit, deadline);

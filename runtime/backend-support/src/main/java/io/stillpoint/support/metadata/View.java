@@ -38,9 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 record View(StorageEngine storage, TableRevision table, Header header)
     implements Transaction.Source {
-  /** The most keys in a read, and entries in a page or a load. */
+  /** The most keys in a read, and entries in a load. */
   private static final int MAX_ENTRIES = 100;
 
+  private static final int MAX_PAGE = 1_000;
   private static final long MAX_BYTES = 1 << 20;
 
   static View of(StorageEngine storage, StoredTable table) {
@@ -90,7 +91,7 @@ record View(StorageEngine storage, TableRevision table, Header header)
     List<Stored> found = new ArrayList<>();
     while (found.size() < limit) {
       KeyRange range = new KeyRange.OfPartition(partition, sorts, false);
-      Page page = page(range, Math.min(MAX_ENTRIES, limit - found.size()), deadline);
+      Page page = page(range, Math.min(MAX_PAGE, limit - found.size()), deadline);
       for (Entry entry : page.entries()) {
         found.add(Stored.of(new Key(first.kind(), first.name(), entry.key().sort()), entry));
         sorts = sorts.after(entry.key().sort());
@@ -109,7 +110,7 @@ record View(StorageEngine storage, TableRevision table, Header header)
     Page page;
     do {
       EntryKey from = entries.isEmpty() ? null : entries.get(entries.size() - 1).key().next();
-      page = page(new KeyRange.OfSpace(from, null), MAX_ENTRIES, deadline);
+      page = page(new KeyRange.OfSpace(from, null), MAX_PAGE, deadline);
       entries.addAll(page.entries());
     } while (page.more());
     requireAnchor(deadline);

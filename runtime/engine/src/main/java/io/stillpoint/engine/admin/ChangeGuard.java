@@ -40,7 +40,7 @@ public interface ChangeGuard {
    * it. Blocks for at most 10 seconds.
    *
    * @param location the database, as the backend describes it; empty if it does not
-   * @param store null if the backend has no coordination store
+   * @param store null if the backend has no coordination store of its own
    * @throws AdminException if the answer is unavailable now
    */
   Optional<String> verify(

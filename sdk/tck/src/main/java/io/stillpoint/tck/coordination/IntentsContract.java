@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
+import io.stillpoint.tck.harness.Contracts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
@@ -76,6 +77,7 @@ public abstract class IntentsContract extends CoordinationContractTest {
   }
 
   @Test
+  @Tag(Contracts.CENTRAL)
   void letsOneConcurrentBeginWin() throws Exception {
     int callers = 8;
     CyclicBarrier barrier = new CyclicBarrier(callers);

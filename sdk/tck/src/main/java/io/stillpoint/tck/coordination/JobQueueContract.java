@@ -12,6 +12,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,6 +179,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
 
   /** Counts claims and completions in the test, independently of the job rows. */
   @Test
+  @Tag(Contracts.CENTRAL)
   void workersCompleteEachJobOnce() throws Exception {
     int jobs = backendUnderTest().repetitions(JOBS);
     for (int i = 0; i < jobs; i++) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.tck.harness.Contracts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ public abstract class KeyValueContract extends CoordinationContractTest {
   }
 
   @Test
+  @Tag(Contracts.CENTRAL)
   void rejectsChangeWithStaleRevision() {
     VersionedRow first = keyValues().create("c", "k", text("1"), defaultDeadline());
     VersionedRow second =

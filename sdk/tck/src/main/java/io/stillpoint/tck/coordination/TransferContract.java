@@ -18,6 +18,7 @@ import io.stillpoint.api.coordination.StoreTransfer.Contents;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.tck.harness.Contracts;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,7 @@ public abstract class TransferContract extends CoordinationContractTest {
   }
 
   @Test
+  @Tag(Contracts.CENTRAL)
   void replacesEverythingWithWhatWasExported() {
     fill("kept");
     List<?> before = read("kept");

@@ -78,6 +78,11 @@ public abstract class ContractTest {
     }
   }
 
+  /** Returns whether the coordination store is the server's generic one. */
+  protected final boolean usesGenericStore() {
+    return backend instanceof WithGenericStore;
+  }
+
   /** Returns whether a backend without a coordination store gets the server's generic one. */
   protected boolean needsCoordinationStore() {
     return false;

@@ -13,6 +13,9 @@ public final class Contracts {
   /** The tag of tests that a sample omits. */
   public static final String FULL = "full";
 
+  /** The tag of the tests that even a busy run makes of the generic store on a durable backend. */
+  public static final String CENTRAL = "central";
+
   private static final Properties TEXTS = new Properties();
 
   static {

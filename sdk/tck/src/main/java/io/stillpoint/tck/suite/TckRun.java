@@ -1,5 +1,6 @@
 package io.stillpoint.tck.suite;
 
+import io.stillpoint.tck.coordination.CoordinationContractTest;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
@@ -47,7 +48,20 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
     if (Contracts.isSample() && test.getTags().contains(Contracts.FULL)) {
       return omit(test, "long tests, which a sample omits");
     }
+    if (Contracts.isBusy()
+        && System.getProperty("stillpoint.tck.only") == null
+        && isSlowTestOfGenericStore(test, run.features())) {
+      return omit(test, "most tests of the generic store, which a busy run omits");
+    }
     return ConditionEvaluationResult.enabled("applies");
+  }
+
+  /** Each such test creates the store's tables, and the store's logic is the same everywhere. */
+  private static boolean isSlowTestOfGenericStore(ExtensionContext test, Set<Feature> features) {
+    return test.getRequiredTestInstance() instanceof CoordinationContractTest
+        && features.contains(Feature.DURABLE)
+        && !features.contains(Feature.COORDINATION)
+        && !test.getTags().contains(Contracts.CENTRAL);
   }
 
   private static ConditionEvaluationResult omit(ExtensionContext test, String what) {
