@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.NewPublication;
 import io.stillpoint.api.coordination.PinnedRevision;
 import io.stillpoint.api.coordination.Publication;
@@ -130,6 +131,36 @@ public abstract class PublicationsContract extends CoordinationContractTest {
         new PublishResult.Conflict(first),
         publish("p", "other", List.of(), 3));
     assertEquals(3, publications().parts(first.id(), defaultDeadline()).size());
+  }
+
+  /** The engine publishes with a job's token, so this must hold without {@code Ownership}. */
+  @Test
+  void rejectsPublicationByFormerOwnerOfJob() {
+    addJob("a");
+    FencingToken former = requireClaim("x", ONE_HOUR).token();
+    jobs().release(former, Duration.ZERO, defaultDeadline());
+    requireFenced(former, "released");
+    FencingToken current = requireClaim("x", ONE_HOUR).token();
+    requireFenced(former, "claimed again");
+    created(publish("mine", current));
+    jobs().complete(current, Bytes.EMPTY, defaultDeadline());
+    requireFenced(current, "completed");
+  }
+
+  private PublishResult publish(String name, FencingToken token) {
+    return publications()
+        .publish(
+            new NewPublication(name, text("d"), List.of(), List.of(), Optional.of(token)),
+            defaultDeadline());
+  }
+
+  private void requireFenced(FencingToken token, String event) {
+    requireEqual(
+        "COORD-2/job-fenced",
+        "a job's token publishes nothing once the job is " + event,
+        new PublishResult.Fenced(),
+        publish("late", token));
+    requireAbsent("COORD-2/job-fenced", "late");
   }
 
   @Test
