@@ -1,5 +1,6 @@
 package io.stillpoint.tck.bundle;
 
+import static io.stillpoint.tck.harness.ContractAssertions.require;
 import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Batch;
@@ -90,7 +92,10 @@ public abstract class BundleContract implements BackendSource {
     assertServes();
   }
 
-  /** The properties select the contracts, so a difference would leave a promise untested. */
+  /**
+   * The properties and services select the contracts, so a difference would leave a promise
+   * untested.
+   */
   @Test
   void declaresPropertiesThatWereTested() throws Exception {
     framework.configure(settings());
@@ -100,12 +105,24 @@ public abstract class BundleContract implements BackendSource {
           List.of(
               BackendProperties.DURABLE,
               BackendProperties.UPDATE_MODE,
+              BackendProperties.NON_BLOCKING,
               BackendProperties.SCAN_ORDER)) {
         requireEqual(
             "VEND-4/declared",
             "the bundle declares " + key + " as BackendUnderTest.properties() does",
             String.valueOf(backend.properties().get(key)),
             String.valueOf(framework.property(key)));
+      }
+      if (framework.service(CoordinationStore.class) != null) {
+        // The bundle may have the same database open.
+        framework.backend().stop();
+        try (BackendUnderTest.Instance tested = backend.open()) {
+          require(
+              "VEND-4/declared",
+              "Instance.coordination() returns the store that the bundle registers",
+              tested.coordination() != null,
+              () -> "null, so no coordination contract has run");
+        }
       }
     }
   }

@@ -48,13 +48,18 @@ record Disk(String folder, String work) implements Serializable {
               .redirectErrorStream(true)
               .start();
     } catch (IOException e) {
-      return Assumptions.abort(
-          "not run: needs a C compiler as cc, to observe syncs and disk errors");
+      return lack("a C compiler as cc, to observe syncs and disk errors");
     }
     String output = new String(compiler.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    Assumptions.assumeTrue(
-        compiler.waitFor() == 0, "not run: needs a cc that compiles disk.c: " + output);
-    return disk;
+    return compiler.waitFor() == 0 ? disk : lack("a cc that compiles disk.c: " + output);
+  }
+
+  /** Skips the test, or fails it in continuous integration, where nobody reads the report. */
+  private static Disk lack(String tool) {
+    if (Boolean.parseBoolean(System.getenv("CI"))) {
+      throw new AssertionError("With CI=true, this test must run. It needs " + tool);
+    }
+    return Assumptions.abort("not run: needs " + tool);
   }
 
   /**

@@ -4,9 +4,11 @@ import io.stillpoint.support.concurrent.Threads;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.io.OutputStream;
 import java.io.Serializable;
 import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,7 +30,12 @@ import java.util.stream.Stream;
 public final class Isolated {
   private static final String DONE = "stillpoint-tck-task-done";
   private static final int TIMEOUT_SECONDS = 300;
-  private static final Pattern INHERITED_OPTION = Pattern.compile("(-D|--add-\\w+=|--enable-).*");
+  private static final Pattern INHERITED_OPTION =
+      Pattern.compile("(-D|-ea|--add-\\w+=|--enable-).*");
+
+  /** The system properties that describe one process, and which a child does not inherit. */
+  private static final Pattern OWN_PROPERTY =
+      Pattern.compile("java\\.(class\\.path|io\\.tmpdir)|sun\\.java\\.command|jdk\\.module\\..*");
 
   /** A serializable lambda. Its result must be a serializable value of the JDK's types. */
   @FunctionalInterface
@@ -38,13 +46,15 @@ public final class Isolated {
   private Isolated() {}
 
   /**
-   * Runs a task in a new JVM, and kills that JVM (SIGKILL) as soon as the task returns.
+   * Runs a task in a new JVM, and kills that JVM (SIGKILL) as soon as the task returns. The JVM
+   * gets the current system properties.
    *
    * @throws AssertionError if the task fails, or does not return within five minutes
    */
   public static <T> T inProcess(Map<String, String> environment, Task<T> task) throws Exception {
     Path folder = Files.createTempDirectory("stillpoint-tck-child");
     try {
+      writeProperties(folder);
       ProcessBuilder builder = new ProcessBuilder(command(write(task, folder)));
       builder.environment().putAll(environment);
       Process child = builder.redirectErrorStream(true).start();
@@ -89,7 +99,11 @@ public final class Isolated {
 
   /** Runs the task in the given folder, and waits to be killed or for the parent to exit. */
   public static void main(String[] arguments) throws Exception {
-    run(Path.of(arguments[0]));
+    Path folder = Path.of(arguments[0]);
+    try (InputStream in = Files.newInputStream(folder.resolve("properties"))) {
+      System.getProperties().load(in);
+    }
+    run(folder);
     System.out.println(DONE);
     System.in.readAllBytes();
     Runtime.getRuntime().halt(0);
@@ -119,6 +133,26 @@ public final class Isolated {
       System.out.println("child: " + line);
     }
     return false;
+  }
+
+  /**
+   * The command line does not suffice: Surefire sets the properties of {@code mvn -D} only after
+   * its JVM has started. A file also keeps passwords out of the process list.
+   */
+  private static void writeProperties(Path folder) throws IOException {
+    Properties inherited = new Properties();
+    System.getProperties()
+        .forEach(
+            (key, value) -> {
+              if (key instanceof String name
+                  && value instanceof String text
+                  && !OWN_PROPERTY.matcher(name).matches()) {
+                inherited.setProperty(name, text);
+              }
+            });
+    try (OutputStream out = Files.newOutputStream(folder.resolve("properties"))) {
+      inherited.store(out, null);
+    }
   }
 
   private static List<String> command(Path folder) throws URISyntaxException {

@@ -68,10 +68,10 @@ public abstract class AtomicityContract extends ContractTest {
   @ParameterizedTest
   @ValueSource(ints = {Spaces.ITEMS, Spaces.STREAM, Spaces.FIRST_INDEX})
   void readsPairAtOneInstant(int space) throws Exception {
-    if (Spaces.isDerived(space)
-        && backendUnderTest().weakenings().contains(Weakening.UNLOCKED_DERIVED_ENTRIES)) {
-      return;
-    }
+    requireObservable(
+        !Spaces.isDerived(space)
+            || !backendUnderTest().weakenings().contains(Weakening.UNLOCKED_DERIVED_ENTRIES),
+        "an item and its index entry at one instant, which the backend does not promise");
     Model model = new Model(this::storage);
     StoredTable table = model.create(TableId.random(), "Pair", 1);
     List<ReadKey> pair =

@@ -213,9 +213,7 @@ public abstract class CatalogContract extends ContractTest {
 
   @Test
   void resumesDeletionAfterRestart() throws Exception {
-    if (!isDurable()) {
-      return;
-    }
+    requireObservable(isDurable(), "a deletion across a restart, which needs a durable backend");
     StoredTable table = createTable("Music");
     for (int i = 0; i < backendUnderTest().repetitions(500); i++) {
       put(table.at(), key("p", "s" + i), "x".repeat(1000));

@@ -60,6 +60,7 @@ public abstract class LinearizabilityContract extends ContractTest {
           Change.Kind.PUT, Change.Kind.PUT, Change.Kind.PUT, Change.Kind.DELETE, Change.Kind.CHECK);
 
   private List<TableRevision> tables = List.of();
+  private volatile boolean anyApplied;
 
   @Test
   void producesLinearizableHistories() throws Exception {
@@ -84,6 +85,8 @@ public abstract class LinearizabilityContract extends ContractTest {
             noteUnobserved("the order of a history that was too long for the checker");
           }
         });
+    // A history in which every call was turned away is linearizable too.
+    require("DDB-4/applied", "some write of a race is applied", anyApplied, () -> "none");
   }
 
   private Void runClient(History history, int round, Random random) {
@@ -161,6 +164,7 @@ public abstract class LinearizabilityContract extends ContractTest {
                 : new Operation.Transaction(writes));
     CommitOutcome outcome = Commits.commit(storage(), batch, Model.deadline());
     if (outcome instanceof CommitOutcome.Applied applied) {
+      anyApplied = true;
       call.complete(single ? Outcome.ok(image(applied.old().get(0))) : Outcome.DONE);
     } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       call.complete(

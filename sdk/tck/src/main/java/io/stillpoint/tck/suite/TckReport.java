@@ -1,6 +1,8 @@
 package io.stillpoint.tck.suite;
 
 import io.stillpoint.tck.harness.Contracts;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -28,6 +30,8 @@ final class TckReport {
   /** The details of each section, by contract. */
   private final Map<Section, Map<String, Set<String>>> sections = new TreeMap<>();
 
+  private final List<String> caveats = new ArrayList<>();
+
   TckReport(String backend) {
     this.backend = backend;
   }
@@ -40,13 +44,18 @@ final class TckReport {
         .add(detail);
   }
 
+  /** Records a sentence about something that weakens all contracts. */
+  synchronized void addCaveat(String sentence) {
+    caveats.add(sentence);
+  }
+
   synchronized boolean hasFailures() {
     return sections.containsKey(Section.FAILED);
   }
 
   @Override
   public synchronized String toString() {
-    Set<String> failed = sections.getOrDefault(Section.FAILED, Map.of()).keySet();
+    Set<String> failed = contractsIn(Section.FAILED);
     StringJoiner text = new StringJoiner("\n", "TCK report for " + backend + "\n", "\n");
     sections.forEach(
         (section, contracts) -> {
@@ -64,12 +73,22 @@ final class TckReport {
               });
         });
     text.add("Never tested: " + Contracts.text("untested"));
+    caveats.forEach(text::add);
     if (Contracts.isBusy()) {
       text.add("Prompt answers were allowed ten times as long as the contract says.");
+      text.add("Tests that are limited by time got one second.");
     }
+    Set<String> notRun = new TreeSet<>(contractsIn(Section.NOT_OBSERVED));
+    notRun.removeAll(contractsIn(Section.PROVED));
+    notRun.removeAll(failed);
+    String verdict = failed.isEmpty() ? "No test failed." : "FAILED: " + failed + ".";
+    String omissions = notRun.isEmpty() ? "" : " Did not run at all: " + notRun + ".";
     String sample =
         Contracts.isSample() ? " This was a sample, which is likely to miss a race." : "";
-    return text.add((failed.isEmpty() ? "No test failed." : "FAILED: " + failed + ".") + sample)
-        .toString();
+    return text.add(verdict + omissions + sample).toString();
+  }
+
+  private Set<String> contractsIn(Section section) {
+    return sections.getOrDefault(section, Map.of()).keySet();
   }
 }

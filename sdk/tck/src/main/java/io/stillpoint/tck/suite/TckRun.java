@@ -21,6 +21,9 @@ import org.junit.jupiter.api.extension.TestWatcher;
 
 /** Selects the contracts that apply to a backend, and reports the results when all have run. */
 final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback {
+  private static final int FEWEST_ROUNDS = 20;
+  private static final int USUAL_ROUNDS = 300;
+
   /** The backend of one test class and its results so far. */
   private record Run(Set<Feature> features, TckReport report) {}
 
@@ -70,6 +73,7 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       }
       checkListedFeatures(tck.getClass(), features);
       TckReport report = new TckReport(backend.name());
+      checkRepetitions(backend, report);
       for (Class<?> contract : BackendTck.class.getDeclaredClasses()) {
         missing(features, contract)
             .ifPresent(
@@ -82,6 +86,20 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       return new Run(features, report);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A loop of no rounds would pass, and a short one proves less than the report suggests. */
+  private static void checkRepetitions(BackendUnderTest backend, TckReport report) {
+    if (backend.repetitions(FEWEST_ROUNDS) < 1) {
+      throw new AssertionError(
+          "BackendUnderTest.repetitions(%d) is %d. Return at least 1."
+              .formatted(FEWEST_ROUNDS, backend.repetitions(FEWEST_ROUNDS)));
+    }
+    if (backend.repetitions(USUAL_ROUNDS) < USUAL_ROUNDS) {
+      report.addCaveat(
+          "repetitions() lowered %d rounds to %d, which may miss a race."
+              .formatted(USUAL_ROUNDS, backend.repetitions(USUAL_ROUNDS)));
     }
   }
 
