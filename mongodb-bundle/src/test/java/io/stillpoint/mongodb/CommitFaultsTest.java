@@ -60,6 +60,16 @@ class CommitFaultsTest extends TableFixture {
         "[MONGO-4/write-concern]");
   }
 
+  /** MongoDB and its driver keep a time limit in an int of milliseconds, which holds 24 days. */
+  @Test
+  void acceptsDistantDeadline() {
+    Deadline distant = Deadline.after(Duration.ofDays(365));
+    assertInstanceOf(Applied.class, begin(storage, distant, insert("a")).join());
+    assertNotNull(read("a", true, distant));
+    storage.alter(table.id(), 1, Bytes.EMPTY, table.spaces(), distant);
+    assertEquals(List.of(), storage.diagnostics().orphans(distant));
+  }
+
   @Test
   void resendsCommitAfterLostConnection() {
     failCommand(COMMIT, 2, "closeConnection: true");

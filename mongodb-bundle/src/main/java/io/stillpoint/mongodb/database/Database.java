@@ -50,6 +50,9 @@ public final class Database implements AutoCloseable {
 
   private static final int READ_TIMEOUT_SECONDS = 60;
 
+  /** MongoDB rejects a time limit that exceeds an int of milliseconds, which is 24.8 days. */
+  private static final long MAX_COMMAND_MILLIS = Duration.ofDays(24).toMillis();
+
   private final ReplicaSetNames setNames = new ReplicaSetNames();
   private final Address address;
   private final StepListener steps;
@@ -223,7 +226,7 @@ public final class Database implements AutoCloseable {
   private static MongoDatabase withDeadline(MongoDatabase target, Deadline deadline) {
     // To the driver, zero means no timeout.
     long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline.remainingNanos()));
-    return target.withTimeout(millis, TimeUnit.MILLISECONDS);
+    return target.withTimeout(Math.min(millis, MAX_COMMAND_MILLIS), TimeUnit.MILLISECONDS);
   }
 
   private static MongoException toException(BsonDocument error) {
