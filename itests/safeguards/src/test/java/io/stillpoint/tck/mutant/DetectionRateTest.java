@@ -20,7 +20,7 @@ class DetectionRateTest {
 
   @TestFactory
   Stream<DynamicTest> findsEachDefectInEveryRun(@TempDir Path folder) {
-    return RocksMutants.all().stream()
+    return Stream.concat(RocksMutants.all().stream(), ElusiveMutants.all().stream())
         .filter(Mutant::matchesFilter)
         .map(
             mutant ->
@@ -29,7 +29,9 @@ class DetectionRateTest {
   }
 
   private static void run(Mutant mutant, Path folder) throws Exception {
-    Assumptions.assumeFalse(Contracts.isSample(), "not run: needs -Dstillpoint.tck.sample=false");
+    Assumptions.assumeFalse(
+        Contracts.isBusy(),
+        "not run: needs -Dstillpoint.tck.sample=false -Dstillpoint.tck.busy=false");
     MutantCompiler.compile(mutant, folder);
     long start = System.nanoTime();
     for (int run = 1; run <= RUNS; run++) {

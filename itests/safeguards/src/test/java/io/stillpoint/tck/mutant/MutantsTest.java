@@ -29,6 +29,7 @@ class MutantsTest {
           MongoMutants.all(),
           CassandraMutants.all(),
           RocksMutants.all(),
+          ElusiveMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
           PostgresSnapshotMutants.all(),

@@ -1,11 +1,14 @@
 package io.stillpoint.tck.coordination;
 
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.Ownership;
 import io.stillpoint.api.coordination.Publications;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.error.UnsupportedException;
+import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,6 +18,11 @@ import org.junit.jupiter.api.Assumptions;
 public abstract class CoordinationContractTest extends ContractTest {
   /** A lease or delay that outlasts any test. */
   static final Duration ONE_HOUR = Duration.ofHours(1);
+
+  /** Returns an instance's coordination store, and fails the test if it has none. */
+  static CoordinationStore storeOf(BackendUnderTest.Instance instance) {
+    return ContractAssertions.present(instance.coordination(), "a coordination store");
+  }
 
   final JobQueue jobs() {
     return coordinationStore().jobs();

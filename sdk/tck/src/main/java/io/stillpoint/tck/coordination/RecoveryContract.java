@@ -116,6 +116,11 @@ public abstract class RecoveryContract extends CoordinationContractTest {
         "reopening the store raises the epoch",
         after.number() > before.number() && !after.incarnation().equals(before.incarnation()),
         () -> before + ", then " + after);
+    requireEqual(
+        "COORD-7/other-servers",
+        "a reopened instance does not take its predecessor for another server",
+        false,
+        coordinationStore().hasOtherServers(defaultDeadline()));
     requireFenced("COORD-7/owner-fenced", "an owner of an earlier epoch is fenced", first);
     Tokens second = replace(first);
     second.resource().ifPresent(token -> assertEquals(2, token.generation()));

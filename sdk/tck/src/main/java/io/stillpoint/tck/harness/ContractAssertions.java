@@ -1,5 +1,7 @@
 package io.stillpoint.tck.harness;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,24 @@ public final class ContractAssertions {
   public static void requireEqual(
       String id, String rule, Object expected, @Nullable Object actual) {
     require(id, rule, expected.equals(actual), () -> actual + ", not " + expected);
+  }
+
+  /** Like {@link #requireEqual}, but reports only the sizes and the first difference. */
+  public static void requireSameList(
+      String id, String rule, List<?> expected, List<? extends @Nullable Object> actual) {
+    int index = Arrays.mismatch(expected.toArray(), actual.toArray());
+    require(
+        id,
+        rule,
+        index < 0,
+        () ->
+            "%d elements for %d; element %d is %s, not %s"
+                .formatted(
+                    actual.size(),
+                    expected.size(),
+                    index,
+                    index < actual.size() ? actual.get(index) : "missing",
+                    index < expected.size() ? expected.get(index) : "the end"));
   }
 
   /** Fails unless the call throws an exception of the given type, and returns that exception. */

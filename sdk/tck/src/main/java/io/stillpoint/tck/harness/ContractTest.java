@@ -3,6 +3,7 @@ package io.stillpoint.tck.harness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
@@ -23,6 +24,7 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.support.concurrent.Stages;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -49,6 +51,7 @@ public abstract class ContractTest {
   private final List<String> unobserved = new ArrayList<>();
   private BackendUnderTest backend;
   private BackendUnderTest.Instance instance;
+  private BackendUnderTest.@Nullable Instance second;
 
   /** The innermost test instance that is a {@link BackendSource}. */
   private Optional<BackendSource> source = Optional.empty();
@@ -73,8 +76,14 @@ public abstract class ContractTest {
   @AfterEach
   void closeInstance() throws IOException {
     try {
-      if (instance != null) {
-        instance.close();
+      try {
+        if (second != null) {
+          second.close();
+        }
+      } finally {
+        if (instance != null) {
+          instance.close();
+        }
       }
     } finally {
       if (backend != null) {
@@ -85,6 +94,21 @@ public abstract class ContractTest {
 
   protected final BackendUnderTest.Instance instance() {
     return instance;
+  }
+
+  /**
+   * Returns the instance, followed by a second one on the same database if the backend is durable
+   * and its instances may overlap. The second stays open until the test ends.
+   */
+  protected final synchronized List<BackendUnderTest.Instance> instances() {
+    if (second == null && isDurable() && backend.updateMode() == UpdateMode.OVERLAPPING) {
+      try {
+        second = backend.open();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return second == null ? List.of(instance) : List.of(instance, second);
   }
 
   /** Returns the instance's coordination store, and fails the test if the backend has none. */
@@ -177,6 +201,50 @@ public abstract class ContractTest {
       }
       round.run(i);
     }
+  }
+
+  /**
+   * Repeats a race for a {@linkplain Contracts#timeBox time}, so that a slow backend gets fewer
+   * rounds. Its calls leave wider gaps, which fewer rounds find.
+   */
+  protected final void repeatFor(Duration usual, Round round) throws Exception {
+    // The first round may open an instance and load classes, so it does not count.
+    round.run(0);
+    Deadline end = Contracts.timeBox(usual);
+    for (int number = 1; !end.hasPassed(); number++) {
+      round.run(number);
+    }
+  }
+
+  /** Starts a chase, which the caller must close. */
+  protected final Chase newChase() {
+    if (!Observers.CAN_SUSPEND) {
+      noteUnobserved("races with paused threads, which need JDK 17 to 19");
+    }
+    return new Chase();
+  }
+
+  /**
+   * Adds objects in ever larger steps until there are {@code goal}. A slow backend stops once it
+   * has the minimum and a {@linkplain Contracts#timeBox minute} has passed, which the report notes.
+   */
+  protected final void grow(String objects, int minimum, int goal, Growth growth) {
+    Deadline end = Contracts.timeBox(Duration.ofMinutes(1));
+    for (int size = 0; size < goal; ) {
+      if (size >= minimum && end.hasPassed()) {
+        noteUnobserved("more than " + size + " of " + goal + " " + objects + ", for lack of time");
+        return;
+      }
+      int next = Math.min(goal, size + 1 + size / 4);
+      growth.add(size, next);
+      size = next;
+    }
+  }
+
+  /** Adds the objects with the numbers from {@code from}, inclusive, to {@code to}, exclusive. */
+  @FunctionalInterface
+  protected interface Growth {
+    void add(int from, int to);
   }
 
   /** Returns the number of rounds for this backend and run. */

@@ -1,5 +1,6 @@
 package io.stillpoint.tck.harness;
 
+import io.stillpoint.api.storage.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -40,6 +41,14 @@ public final class Contracts {
    */
   public static Duration timeLimit(Duration limit) {
     return isBusy() ? limit.multipliedBy(10) : limit;
+  }
+
+  /**
+   * Returns when a test stops adding data or repeating a race: after the given time, or after a
+   * second on a {@linkplain #isBusy busy} machine.
+   */
+  public static Deadline timeBox(Duration usual) {
+    return Deadline.after(isBusy() ? Duration.ofSeconds(1) : usual);
   }
 
   /** Returns the name of the contract that a test class extends, or "" if there is none. */

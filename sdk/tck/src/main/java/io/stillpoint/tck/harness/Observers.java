@@ -21,6 +21,9 @@ import java.util.function.IntConsumer;
  * so that the scheduler pauses them at arbitrary points inside the backend.
  */
 public final class Observers implements AutoCloseable {
+  /** Whether this JDK can still suspend a thread. */
+  static final boolean CAN_SUSPEND = Runtime.version().feature() < 20;
+
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final AtomicInteger checks = new AtomicInteger();
@@ -46,7 +49,7 @@ public final class Observers implements AutoCloseable {
             checks.incrementAndGet();
           });
     }
-    if (suspend && Runtime.version().feature() < 20) {
+    if (suspend && CAN_SUSPEND) {
       List.copyOf(threads).forEach(observer -> start(() -> pause(observer)));
     } else {
       for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
@@ -55,14 +58,18 @@ public final class Observers implements AutoCloseable {
     }
   }
 
-  /** Takes no lock before resuming the thread, which may hold any. */
-  @SuppressWarnings("removal")
   private static void pause(Thread observer) {
     long nanos = ThreadLocalRandom.current().nextLong(15_000_000);
     LockSupport.parkNanos(nanos / 5);
-    observer.suspend();
+    suspend(observer, nanos);
+  }
+
+  /** Takes no lock before resuming the thread, which may hold any. */
+  @SuppressWarnings("removal")
+  static void suspend(Thread thread, long nanos) {
+    thread.suspend();
     LockSupport.parkNanos(nanos);
-    observer.resume();
+    thread.resume();
   }
 
   private void start(Runnable step) {

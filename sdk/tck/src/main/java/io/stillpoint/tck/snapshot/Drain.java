@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Reads a cursor to its end within a timeout (CONF-4). A timeout failure reports the stage and
  * entry count, which distinguishes an endless stream from a slow machine.
  */
-final class Drain {
+public final class Drain {
   /** Keeps an endless stream from filling the heap before the timeout. */
   private static final int MAX_RETAINED = 200_000;
 
@@ -33,7 +33,7 @@ final class Drain {
    * @param stage names the data being read in failure messages
    * @throws io.stillpoint.api.error.StorageException if the cursor fails
    */
-  static List<Entry> all(EntryCursor cursor, String stage) {
+  public static List<Entry> all(EntryCursor cursor, String stage) {
     int seconds = timeoutSeconds();
     AtomicInteger count = new AtomicInteger();
     List<Entry> entries = new ArrayList<>();

@@ -21,6 +21,7 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
@@ -55,7 +56,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Compares the backend with the reference {@link Model} over a random sequence of calls. Keys,
  * table IDs and space numbers are chosen to be neighbors or prefixes of each other in common
- * encodings.
+ * encodings. If instances may overlap, each call goes to one of two.
  */
 @Tag("DDB-4")
 @Tag(Contracts.FULL)
@@ -65,7 +66,7 @@ public abstract class ModelContract extends ContractTest {
   private static final List<Bytes> SORTS =
       keys(1024, "", "00", "0000", "00ff", "61", "6100", "7f", "80", "ff", "ffff");
 
-  private final Model model = new Model(this::storage);
+  private final Model model = new Model(this::anyStorage);
   private final List<TableId> tables = new ArrayList<>();
   private final List<TableRevision> outdated = new ArrayList<>();
   private final Random random = new Random();
@@ -121,6 +122,10 @@ public abstract class ModelContract extends ContractTest {
     }
   }
 
+  private StorageEngine anyStorage() {
+    return pick(instances()).storage();
+  }
+
   private boolean scansInKeyOrder() {
     return PARTITIONS.stream()
         .sorted(backendUnderTest().partitionOrder())
@@ -157,7 +162,7 @@ public abstract class ModelContract extends ContractTest {
   }
 
   private void compareAll() {
-    Map<String, String> actual = Facts.read(storage());
+    Map<String, String> actual = Facts.read(anyStorage());
     require(
         "DDB-4/model-state",
         "the database holds what the model holds",
@@ -207,8 +212,8 @@ public abstract class ModelContract extends ContractTest {
     List<Entry> actual =
         Stages.await(
             random.nextBoolean()
-                ? storage().read(planned, keys, true, Model.deadline())
-                : storage().readEach(planned, keys, true, Model.deadline()));
+                ? anyStorage().read(planned, keys, true, Model.deadline())
+                : anyStorage().readEach(planned, keys, true, Model.deadline()));
     requireEqual(
         "DDB-3/model-read",
         "a read returns the model's entries",
@@ -247,7 +252,7 @@ public abstract class ModelContract extends ContractTest {
             pick(List.of(Fetch.values())),
             true);
     Page expected = Page.of(inRange(model.space(table.id(), at.space()).values(), range), request);
-    Page actual = Stages.await(storage().range(request, Model.deadline()));
+    Page actual = Stages.await(anyStorage().range(request, Model.deadline()));
     int size = actual.entries().size();
     boolean isShort = size < expected.entries().size();
     // A backend may end a page early, but only after at least one entry.
@@ -267,7 +272,7 @@ public abstract class ModelContract extends ContractTest {
         "DDB-3/model-range",
         "the pages of a scan return each entry once",
         List.copyOf(model.space(table.id(), space).values()),
-        Facts.scan(storage(), table.at(), space, pick(List.of(2, 5, 20))).stream()
+        Facts.scan(anyStorage(), table.at(), space, pick(List.of(2, 5, 20))).stream()
             .sorted(Comparator.comparing(Entry::key))
             .toList());
   }
@@ -345,7 +350,8 @@ public abstract class ModelContract extends ContractTest {
                         false))
             .toList();
     CommitOutcome outcome =
-        Commits.commit(storage(), new Batch(WriteId.fresh(), planned, changes), Model.deadline());
+        Commits.commit(
+            anyStorage(), new Batch(WriteId.fresh(), planned, changes), Model.deadline());
     require(
         "DDB-5/model-stale",
         "a batch with any other than the current revision is Stale",
@@ -355,26 +361,26 @@ public abstract class ModelContract extends ContractTest {
         tables.stream().map(id -> new ReadKey(id, Spaces.ITEMS, at.key())).toList();
     Map<String, Runnable> calls =
         Map.of(
-            "read", () -> Stages.await(storage().read(planned, keys, true, Model.deadline())),
+            "read", () -> Stages.await(anyStorage().read(planned, keys, true, Model.deadline())),
             "readEach",
-                () -> Stages.await(storage().readEach(planned, keys, true, Model.deadline())),
-            "range", () -> Facts.scan(storage(), old, Spaces.ITEMS),
-            "load", () -> storage().load(old, Spaces.ITEMS, List.of(entry), Model.deadline()),
+                () -> Stages.await(anyStorage().readEach(planned, keys, true, Model.deadline())),
+            "range", () -> Facts.scan(anyStorage(), old, Spaces.ITEMS),
+            "load", () -> anyStorage().load(old, Spaces.ITEMS, List.of(entry), Model.deadline()),
             "loadItems",
                 () ->
-                    storage()
+                    anyStorage()
                         .loadItems(old, List.of(new LoadedItem(entry, Map.of())), Model.deadline()),
-            "measure", () -> storage().measure(old, Spaces.ITEMS, Model.deadline()),
+            "measure", () -> anyStorage().measure(old, Spaces.ITEMS, Model.deadline()),
             "alter",
                 () ->
-                    storage()
+                    anyStorage()
                         .alter(
                             old.table(),
                             old.revision(),
                             text("late"),
                             Spaces.FIXED,
                             Model.deadline()),
-            "delete", () -> storage().delete(old, Model.deadline()).ifPresent(deleting -> {}));
+            "delete", () -> anyStorage().delete(old, Model.deadline()).ifPresent(deleting -> {}));
     calls.forEach(
         (name, call) ->
             ContractAssertions.requireThrows(

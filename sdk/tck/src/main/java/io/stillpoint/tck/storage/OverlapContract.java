@@ -6,22 +6,30 @@ import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
+import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
+import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.Commits;
+import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Race;
+import io.stillpoint.tck.harness.TwoProcesses;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +66,7 @@ public abstract class OverlapContract extends ContractTest {
   @Test
   void serializesCommitsOfBothInstances() throws Exception {
     StoredTable table = createTable("Shared");
+    AtomicInteger wins = new AtomicInteger();
     try (BackendUnderTest.Instance second = backendUnderTest().open()) {
       repeat(
           300,
@@ -78,12 +87,46 @@ public abstract class OverlapContract extends ContractTest {
                                 caller % 2 == 0 ? storage() : second.storage(),
                                 new Batch(WriteId.fresh(), List.of(table.at()), List.of(insert)),
                                 Model.deadline()));
+            long applied =
+                outcomes.stream().filter(CommitOutcome.Applied.class::isInstance).count();
             require(
                 "DDB-11/other-instance",
                 "at most one concurrent insert wins",
-                outcomes.stream().filter(CommitOutcome.Applied.class::isInstance).count() <= 1,
+                applied <= 1,
                 () -> outcomes);
+            wins.addAndGet((int) applied);
           });
     }
+    require("DDB-4/applied", "some write of a race is applied", wins.get() > 0, () -> "none");
+  }
+
+  @Test
+  void serializesCommitsOfAnotherProcess() throws Exception {
+    requireObservable(!Contracts.isBusy(), "commits of another process, which a busy run omits");
+    StoredTable table = createTable("Shared");
+    put(table.at(), KEY, "0");
+    String id = table.id().toString();
+    long revision = table.revision();
+    TwoProcesses.requireNoLostUpdate(
+        "DDB-11/other-process",
+        instance(),
+        backendUnderTest().opener(),
+        child -> {},
+        open -> increment(open.storage(), new TableRevision(TableId.of(id), revision)));
+  }
+
+  private static OptionalLong increment(StorageEngine storage, TableRevision table) {
+    List<ReadKey> keys = List.of(new ReadKey(table.table(), Spaces.ITEMS, KEY));
+    Entry old =
+        ContractAssertions.present(
+            Stages.await(storage.read(List.of(table), keys, true, Model.deadline())).get(0),
+            "the counter");
+    long next = Long.parseLong(old.value().utf8()) + 1;
+    Change put =
+        Change.put(table.table(), Spaces.ITEMS, KEY, Expectation.unchanged(old), text("" + next));
+    Batch batch = new Batch(WriteId.fresh(), List.of(table), List.of(put));
+    return Commits.commit(storage, batch, Model.deadline()) instanceof CommitOutcome.Applied
+        ? OptionalLong.of(next)
+        : OptionalLong.empty();
   }
 }

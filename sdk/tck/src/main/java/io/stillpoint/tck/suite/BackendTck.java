@@ -7,6 +7,9 @@ import io.stillpoint.tck.coordination.KeyValueContract;
 import io.stillpoint.tck.coordination.OwnershipContract;
 import io.stillpoint.tck.coordination.PublicationsContract;
 import io.stillpoint.tck.coordination.RecoveryContract;
+import io.stillpoint.tck.coordination.SharedStoreContract;
+import io.stillpoint.tck.coordination.StoreExtremesContract;
+import io.stillpoint.tck.coordination.StoreFastPathContract;
 import io.stillpoint.tck.coordination.TransferContract;
 import io.stillpoint.tck.durability.CrashContract;
 import io.stillpoint.tck.durability.DiskErrorContract;
@@ -28,6 +31,8 @@ import io.stillpoint.tck.storage.CommitContract;
 import io.stillpoint.tck.storage.ConcurrencyContract;
 import io.stillpoint.tck.storage.DeletionContract;
 import io.stillpoint.tck.storage.ExclusiveContract;
+import io.stillpoint.tck.storage.ExtremesContract;
+import io.stillpoint.tck.storage.FastPathContract;
 import io.stillpoint.tck.storage.FenceContract;
 import io.stillpoint.tck.storage.LifecycleContract;
 import io.stillpoint.tck.storage.LinearizabilityContract;
@@ -75,6 +80,12 @@ public abstract class BackendTck implements BackendSource {
 
   @Nested
   class Histories extends LinearizabilityContract {}
+
+  @Nested
+  class FastPaths extends FastPathContract {}
+
+  @Nested
+  class Extremes extends ExtremesContract {}
 
   @Nested
   class Weakenings extends WeakeningContract {}
@@ -171,6 +182,18 @@ public abstract class BackendTck implements BackendSource {
   @Nested
   @Needs(Feature.COORDINATION)
   class Published extends PublicationsContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class StoreFastPaths extends StoreFastPathContract {}
+
+  @Nested
+  @Needs(Feature.COORDINATION)
+  class StoreExtremes extends StoreExtremesContract {}
+
+  @Nested
+  @Needs({Feature.COORDINATION, Feature.DURABLE, Feature.OVERLAPPING})
+  class SharedStores extends SharedStoreContract {}
 
   @Nested
   @Needs({Feature.COORDINATION, Feature.DURABLE})

@@ -1,0 +1,112 @@
+package io.stillpoint.tck.harness;
+
+import static io.stillpoint.tck.harness.ContractAssertions.require;
+import static io.stillpoint.tck.harness.ContractAssertions.requireEqual;
+
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.concurrent.Wait;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Races this JVM with another on one database. Two instances in one JVM can hide a defect, because
+ * they share static locks and caches.
+ */
+public final class TwoProcesses {
+  /** Runs in the other process, once its instance is open. */
+  @FunctionalInterface
+  public interface Check extends Serializable {
+    void run(BackendUnderTest.Instance instance);
+  }
+
+  /** Reads a counter that starts at 0, and adds one on the condition that it is unchanged. */
+  @FunctionalInterface
+  public interface Increment extends Serializable {
+    /** Returns the value that was written, or empty if none was. */
+    OptionalLong attempt(BackendUnderTest.Instance instance);
+  }
+
+  private TwoProcesses() {}
+
+  /** Fails if both processes write the same value. The other process is killed afterward. */
+  public static void requireNoLostUpdate(
+      String id,
+      BackendUnderTest.Instance own,
+      BackendUnderTest.Opener opener,
+      Check check,
+      Increment increment)
+      throws Exception {
+    AtomicBoolean done = new AtomicBoolean();
+    FutureTask<List<Long>> here = new FutureTask<>(() -> incrementUntil(done, own, increment));
+    Threads.start("stillpoint-tck-increments", here);
+    List<Long> values = new ArrayList<>();
+    try {
+      values.addAll(
+          Isolated.inProcess(
+              Map.of(),
+              () -> {
+                BackendUnderTest.Instance child = opener.open();
+                check.run(child);
+                return incrementForAWhile(child, increment);
+              }));
+    } finally {
+      done.set(true);
+    }
+    require(id, "another process can change the counter", !values.isEmpty(), () -> "it never did");
+    values.addAll(here.get(3, TimeUnit.MINUTES));
+    requireEqual(
+        id,
+        "increments by two processes write as many different values",
+        values.size(),
+        Set.copyOf(values).size());
+  }
+
+  private static List<Long> incrementUntil(
+      AtomicBoolean done, BackendUnderTest.Instance instance, Increment increment) {
+    List<Long> written = new ArrayList<>();
+    while (!done.get()) {
+      attempt(instance, increment).ifPresent(written::add);
+      boolean isAlone = written.isEmpty() || written.get(written.size() - 1) == written.size();
+      if (isAlone) {
+        // Leave the processor to the JVM that is starting.
+        Wait.pause(Duration.ofMillis(50));
+      }
+    }
+    return written;
+  }
+
+  private static List<Long> incrementForAWhile(
+      BackendUnderTest.Instance instance, Increment increment) {
+    List<Long> written = new ArrayList<>();
+    Wait.until(
+        Model.deadline(),
+        Duration.ofMillis(1),
+        () -> {
+          attempt(instance, increment).ifPresent(written::add);
+          return !written.isEmpty();
+        });
+    Deadline end = Contracts.timeBox(Duration.ofSeconds(5));
+    while (!end.hasPassed()) {
+      attempt(instance, increment).ifPresent(written::add);
+    }
+    return written;
+  }
+
+  private static OptionalLong attempt(BackendUnderTest.Instance instance, Increment increment) {
+    try {
+      return increment.attempt(instance);
+    } catch (TransientException e) {
+      return OptionalLong.empty();
+    }
+  }
+}
