@@ -30,6 +30,7 @@ class MutantsTest {
           MongoMutants.all(),
           CassandraMutants.all(),
           RocksMutants.all(),
+          ElusiveMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
           PostgresSnapshotMutants.all(),
