@@ -74,10 +74,8 @@ public abstract class ContractTest {
     if (needsCoordinationStore() && instance.coordination() == null) {
       WithGenericStore generic = new WithGenericStore(backend);
       backend = generic;
-      BackendUnderTest.Instance plain = instance;
-      // Whether or not it succeeds, the next call takes over the closing of the instance.
-      instance = null;
-      instance = generic.attach(plain);
+      instance = generic.attach(instance);
+      coordinationStore().epoch(defaultDeadline());
     }
   }
 

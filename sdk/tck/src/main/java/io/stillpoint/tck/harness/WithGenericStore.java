@@ -53,16 +53,27 @@ final class WithGenericStore implements BackendUnderTest {
 
   @Override
   public Instance open() throws IOException {
-    return attach(backend.open());
+    return join(attach(backend.open()));
   }
 
-  /** Adds the store to an open instance of the backend. */
-  Instance attach(Instance plain) throws IOException {
+  /** Joins at once, as a server does while it admits its home instance. */
+  private static Instance join(WithStore instance) throws IOException {
+    try {
+      instance.coordination().epoch(Model.deadline());
+      return instance;
+    } catch (RuntimeException e) {
+      instance.close();
+      throw e;
+    }
+  }
+
+  /** Adds the store to an open instance of the backend, without accessing the database. */
+  WithStore attach(Instance plain) {
     synchronized (servers) {
       int number = servers.nextClearBit(0);
       servers.set(number);
       Member member = new Member("server " + number, mark(number), isShared());
-      return Joined.of(plain, member, () -> release(number));
+      return new WithStore(plain, member, () -> release(number));
     }
   }
 
@@ -85,7 +96,9 @@ final class WithGenericStore implements BackendUnderTest {
     Opener plain = backend.opener();
     boolean shared = isShared();
     return () ->
-        Joined.of(plain.open(), new Member(UUID.randomUUID().toString(), null, shared), () -> {});
+        join(
+            new WithStore(
+                plain.open(), new Member(UUID.randomUUID().toString(), null, shared), () -> {}));
   }
 
   @Override
@@ -123,18 +136,10 @@ final class WithGenericStore implements BackendUnderTest {
     }
   }
 
-  private record Joined(Instance plain, GenericStore coordination, Runnable onClose)
+  record WithStore(Instance plain, GenericStore coordination, Runnable onClose)
       implements Instance {
-    /** Joins at once, as a server does while it admits its home instance. */
-    static Joined of(Instance plain, Member member, Runnable onClose) throws IOException {
-      Joined joined = new Joined(plain, new GenericStore(plain.storage(), () -> member), onClose);
-      try {
-        joined.coordination().epoch(Model.deadline());
-        return joined;
-      } catch (RuntimeException e) {
-        joined.close();
-        throw e;
-      }
+    WithStore(Instance plain, Member member, Runnable onClose) {
+      this(plain, new GenericStore(plain.storage(), () -> member), onClose);
     }
 
     @Override
