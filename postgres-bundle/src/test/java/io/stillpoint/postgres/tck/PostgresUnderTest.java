@@ -11,6 +11,7 @@ import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.postgres.Settings;
 import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.tck.harness.BackendUnderTest;
+import io.stillpoint.tck.harness.Folders;
 import io.stillpoint.tck.harness.PausePoint;
 import io.stillpoint.tck.harness.SnapshotBehavior;
 import io.stillpoint.tck.harness.SnapshotHooks;
@@ -154,9 +155,7 @@ final class PostgresUnderTest implements BackendUnderTest {
   @Override
   public void close() throws IOException {
     databases().forEach(TestServer::dropDatabase);
-    Files.deleteIfExists(folder.resolve("mark"));
-    Files.deleteIfExists(folder.resolve("mark.kept"));
-    Files.delete(folder);
+    Folders.delete(folder);
   }
 
   /**

@@ -123,10 +123,7 @@ final class ElusiveMutants {
                 "a second instance raises the epoch",
                 shared + "knowsOfOtherInstanceAndSharesItsEpoch",
                 "COORD-7/shared-epoch")
-            .edit(
-                "database/MembershipLock.java",
-                "raiseIfNeeded(candidate, identity, alone, mark)",
-                "raiseIfNeeded(candidate, identity, true, mark)"));
+            .edit("database/MembershipLock.java", "boolean alone =", "boolean alone = true |"));
   }
 
   private static List<Mutant> silentChecks() {
