@@ -105,7 +105,7 @@ public abstract class ExtremesContract extends ContractTest {
       Bytes last = all.get(all.size() - 1).key().partition();
       requireSegment(space, all, segmentOf(last, MAX_SEGMENTS));
       requireSegment(space, all, segmentOf(last, 4));
-      requireSize(space);
+      requireSize(space, all);
     }
     requireReadByKey(inScanOrder(Spaces.ITEMS));
     if (backendUnderTest().snapshotBehavior().supported()) {
@@ -133,15 +133,28 @@ public abstract class ExtremesContract extends ContractTest {
     }
   }
 
-  private void requireSize(int space) {
-    long entries = model.space(id, space).size();
+  private void requireSize(int space, List<Entry> all) {
     SpaceSize size = storage().measure(revision(), space, defaultDeadline());
     require(
         "DDB-3/large-size",
-        "the size of " + entries + " entries of " + ITEM_SIZE + " bytes is right within a half",
-        Math.abs(size.entries() - entries) <= entries / 2
-            && Math.abs(size.bytes() - entries * ITEM_SIZE) <= entries * ITEM_SIZE / 2,
+        "the size is about " + ITEM_SIZE + " bytes per entry",
+        size.entries() > 0 && isNear(ITEM_SIZE, size.bytes() / size.entries()),
         () -> size);
+    boolean isInKeyOrder = all.equals(List.copyOf(model.space(id, space).values()));
+    if (isInKeyOrder) {
+      require(
+          "DDB-3/large-size",
+          "the size is about " + all.size() + " entries",
+          isNear(all.size(), size.entries()),
+          () -> size);
+    } else {
+      // An estimate from a range of tokens may miss the wide partition, or multiply it.
+      noteUnobserved("the count of a large space, which a backend in token order may sample");
+    }
+  }
+
+  private static boolean isNear(long expected, long actual) {
+    return Math.abs(actual - expected) <= expected / 2;
   }
 
   /** Reads up to 2,100 keys in one call, against their order. */
