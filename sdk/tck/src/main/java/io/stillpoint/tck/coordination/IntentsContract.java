@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
-import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Contracts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that intents are idempotent by key and mutually exclusive by scope. */
 @Tag("COORD-3")
-public abstract class IntentsContract extends ContractTest {
+public abstract class IntentsContract extends CoordinationContractTest {
   private Intents intents() {
     return coordinationStore().intents();
   }
@@ -77,6 +77,7 @@ public abstract class IntentsContract extends ContractTest {
   }
 
   @Test
+  @Tag(Contracts.CENTRAL)
   void letsOneConcurrentBeginWin() throws Exception {
     int callers = 8;
     CyclicBarrier barrier = new CyclicBarrier(callers);

@@ -12,6 +12,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.tck.harness.Contracts;
 import io.stillpoint.tck.harness.Race;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,8 +179,10 @@ public abstract class JobQueueContract extends CoordinationContractTest {
 
   /** Counts claims and completions in the test, independently of the job rows. */
   @Test
+  @Tag(Contracts.CENTRAL)
   void workersCompleteEachJobOnce() throws Exception {
-    for (int i = 0; i < JOBS; i++) {
+    int jobs = backendUnderTest().repetitions(JOBS);
+    for (int i = 0; i < jobs; i++) {
       addJob("job " + i);
     }
     Map<String, Integer> claims = new ConcurrentHashMap<>();
@@ -204,7 +207,7 @@ public abstract class JobQueueContract extends CoordinationContractTest {
         "no job is claimed twice within its lease",
         claims.values().stream().allMatch(count -> count == 1),
         () -> claims);
-    requireEqual("COORD-5/all-done", "every job is completed", JOBS, completions.size());
+    requireEqual("COORD-5/all-done", "every job is completed", jobs, completions.size());
     require(
         "COORD-5/completed-once",
         "no job is completed twice",

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.tck.harness.ContractTest;
+import io.stillpoint.tck.harness.Contracts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -25,11 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies the compare-and-set semantics of the versioned key-value store. */
 @Tag("COORD-1")
-public abstract class KeyValueContract extends ContractTest {
-  private VersionedKeyValueStore keyValues() {
-    return coordinationStore().keyValues();
-  }
-
+public abstract class KeyValueContract extends CoordinationContractTest {
   @Test
   void createsReadsUpdatesAndDeletesRow() {
     VersionedRow created = keyValues().create("c", "k", text("1"), defaultDeadline());
@@ -44,6 +39,7 @@ public abstract class KeyValueContract extends ContractTest {
   }
 
   @Test
+  @Tag(Contracts.CENTRAL)
   void rejectsChangeWithStaleRevision() {
     VersionedRow first = keyValues().create("c", "k", text("1"), defaultDeadline());
     VersionedRow second =

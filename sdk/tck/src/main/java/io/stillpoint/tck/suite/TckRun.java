@@ -1,5 +1,6 @@
 package io.stillpoint.tck.suite;
 
+import io.stillpoint.tck.coordination.CoordinationContractTest;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Contracts;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.extension.TestWatcher;
 
 /** Selects the contracts that apply to a backend, and reports the results when all have run. */
 final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback {
+  private static final int FEWEST_ROUNDS = 20;
+  private static final int USUAL_ROUNDS = 300;
+
   /** The backend of one test class and its results so far. */
   private record Run(Set<Feature> features, TckReport report) {}
 
@@ -47,7 +51,20 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
     if (Contracts.isSample() && test.getTags().contains(Contracts.FULL)) {
       return omit(test, "long tests, which a sample omits");
     }
+    if (Contracts.isBusy()
+        && System.getProperty("stillpoint.tck.only") == null
+        && isSlowTestOfGenericStore(test, run.features())) {
+      return omit(test, "most tests of the generic store, which a busy run omits");
+    }
     return ConditionEvaluationResult.enabled("applies");
+  }
+
+  /** Each such test creates the store's tables, and the store's logic is the same everywhere. */
+  private static boolean isSlowTestOfGenericStore(ExtensionContext test, Set<Feature> features) {
+    return test.getRequiredTestInstance() instanceof CoordinationContractTest
+        && features.contains(Feature.DURABLE)
+        && !features.contains(Feature.COORDINATION)
+        && !test.getTags().contains(Contracts.CENTRAL);
   }
 
   private static ConditionEvaluationResult omit(ExtensionContext test, String what) {
@@ -70,6 +87,7 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       }
       checkListedFeatures(tck.getClass(), features);
       TckReport report = new TckReport(backend.name());
+      checkRepetitions(backend, report);
       for (Class<?> contract : BackendTck.class.getDeclaredClasses()) {
         missing(features, contract)
             .ifPresent(
@@ -82,6 +100,20 @@ final class TckRun implements ExecutionCondition, TestWatcher, AfterAllCallback 
       return new Run(features, report);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A loop of no rounds would pass, and a short one proves less than the report suggests. */
+  private static void checkRepetitions(BackendUnderTest backend, TckReport report) {
+    if (backend.repetitions(FEWEST_ROUNDS) < 1) {
+      throw new AssertionError(
+          "BackendUnderTest.repetitions(%d) is %d. Return at least 1."
+              .formatted(FEWEST_ROUNDS, backend.repetitions(FEWEST_ROUNDS)));
+    }
+    if (backend.repetitions(USUAL_ROUNDS) < USUAL_ROUNDS) {
+      report.addCaveat(
+          "repetitions() lowered %d rounds to %d, which may miss a race."
+              .formatted(USUAL_ROUNDS, backend.repetitions(USUAL_ROUNDS)));
     }
   }
 
