@@ -12,6 +12,7 @@ import io.stillpoint.postgres.coordination.PostgresCoordination;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.DatabaseException;
 import io.stillpoint.postgres.database.DatabasePairing;
+import io.stillpoint.postgres.database.PrimaryMark;
 import io.stillpoint.postgres.snapshot.PostgresSnapshots;
 import io.stillpoint.postgres.snapshot.StepListener;
 import io.stillpoint.postgres.storage.PostgresStorage;
@@ -46,6 +47,8 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
   private final Settings settings;
   private final StepListener steps;
   private final StatusListener listener;
+  private final PrimaryMark dataPrimary;
+  private final PrimaryMark catalogPrimary;
   private final PostgresStorage storage;
   private final SnapshotEngine snapshots;
   private final CoordinationStore coordination;
@@ -57,6 +60,8 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
     this.settings = settings;
     this.steps = steps;
     this.listener = listener;
+    dataPrimary = new PrimaryMark(settings.markFile("primary"), !listener.isTrial());
+    catalogPrimary = new PrimaryMark(settings.markFile("primary.catalog"), !listener.isTrial());
     Permits permits = new Permits(settings.instance(), settings.permits(), "permit");
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
@@ -129,25 +134,35 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
   private void serve() throws DatabaseException {
     Optional<String> refusal = creationRefusal();
     if (refusal.isPresent()
-        && !(Database.isInitialized(settings.instance(), settings.address())
+        && !(Database.isInitialized(settings.instance(), settings.address(), dataPrimary)
             && (settings.catalog() == null
-                || Database.isInitialized(settings.instance(), settings.catalog())))) {
+                || Database.isInitialized(
+                    settings.instance(), settings.catalog(), catalogPrimary)))) {
       throw new DatabaseException(refusal.get(), false, null);
     }
     EpochMark mark = settings.epochMark() == null ? null : new EpochMark(settings.epochMark());
     if (settings.catalog() == null) {
       try (Database database =
-          Database.open(settings.instance(), settings.address(), settings.connections(), mark)) {
+          Database.open(
+              settings.instance(), settings.address(), settings.connections(), mark, dataPrimary)) {
         DatabasePairing.requireUnpaired(database, settings.address().location());
         serve(new Databases(database, database, steps::beforeDrop));
       }
     } else {
       try (Database catalog =
               Database.open(
-                  settings.instance(), settings.catalog(), settings.catalogConnections(), mark);
+                  settings.instance(),
+                  settings.catalog(),
+                  settings.catalogConnections(),
+                  mark,
+                  catalogPrimary);
           Database data =
               Database.open(
-                  settings.instance(), settings.address(), settings.connections(), null)) {
+                  settings.instance(),
+                  settings.address(),
+                  settings.connections(),
+                  null,
+                  dataPrimary)) {
         DatabasePairing.pairOrVerify(
             catalog, settings.catalog().location(), data, settings.address().location());
         serve(new Databases(catalog, data, steps::beforeDrop));

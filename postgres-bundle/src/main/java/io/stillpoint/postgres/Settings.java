@@ -2,11 +2,13 @@ package io.stillpoint.postgres;
 
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
+import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
 import static io.stillpoint.support.config.SettingTypes.oneOf;
 import static io.stillpoint.support.config.SettingTypes.secret;
 import static io.stillpoint.support.config.SettingTypes.text;
 
 import io.stillpoint.postgres.database.Address;
+import io.stillpoint.postgres.database.Address.Host;
 import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.SecretReference;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,25 +46,30 @@ public record Settings(
     int concurrency,
     @Nullable Path epochMark)
     implements InstanceSettings {
-  /** A host name, an IPv4 address, or an IPv6 address with an optional zone ID. */
-  private static final SettingType<String> HOST_NAME =
-      matching("[^\\s/?@:]+|[0-9A-Fa-f:.]+(%\\w+)?", "only a host name or IP address");
+  /** Host names, IPv4 addresses, or IPv6 addresses with an optional zone ID. */
+  private static final SettingType<List<String>> HOST_NAMES =
+      nonEmptyListOf(
+          matching("[^\\s/?@:]+|[0-9A-Fa-f:.]+(%\\w+)?", "only a host name or IP address"));
+
+  private static final SettingType<List<Integer>> PORTS = nonEmptyListOf(integer(1, 65_535));
 
   /** The keys of {@code etc/io.stillpoint.postgres-NAME.cfg}. */
   public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
 
-  private static final Setting<String> HOST =
+  private static final Setting<List<String>> HOST =
       SCHEMA
-          .declare("host", HOST_NAME)
+          .declare("host", HOST_NAMES)
           .defaultsTo("localhost")
           .concealed()
-          .describedAs("The host of PostgreSQL. The port, database and login have their own keys.");
+          .describedAs(
+              "The host of PostgreSQL, or a primary and its [standbys](../backends/postgres.md#fail-over-to-a-standby)."
+                  + " The port, database and login have their own keys.");
 
-  private static final Setting<Integer> PORT =
+  private static final Setting<List<Integer>> PORT =
       SCHEMA
-          .declare("port", integer(1, 65_535))
-          .defaultsTo(5432)
-          .describedAs("The port of PostgreSQL.");
+          .declare("port", PORTS)
+          .defaultsTo("5432")
+          .describedAs("The port of all hosts, or one for each.");
 
   private static final Setting<String> DATABASE =
       SCHEMA
@@ -117,18 +125,18 @@ public record Settings(
                   + " catalog](../backends/postgres.md#separate-catalog-database). The other"
                   + " `catalog` keys are an error without it.");
 
-  private static final Setting<String> CATALOG_HOST =
+  private static final Setting<List<String>> CATALOG_HOST =
       SCHEMA
-          .declare("catalogHost", HOST_NAME)
+          .declare("catalogHost", HOST_NAMES)
           .optional("That of `host`")
           .concealed()
-          .describedAs("The host of the catalog database.");
+          .describedAs("The hosts of the catalog database.");
 
-  private static final Setting<Integer> CATALOG_PORT =
+  private static final Setting<List<Integer>> CATALOG_PORT =
       SCHEMA
-          .declare("catalogPort", integer(1, 65_535))
+          .declare("catalogPort", PORTS)
           .optional("That of `port`")
-          .describedAs("The port of the catalog database.");
+          .describedAs("Their port, or one for each.");
 
   private static final Setting<String> CATALOG_USER =
       SCHEMA
@@ -169,8 +177,7 @@ public record Settings(
     String instance = values.get(InstanceKeys.INSTANCE);
     Address address =
         new Address(
-            values.get(HOST),
-            values.get(PORT),
+            pair(values.get(HOST), values.get(PORT), PORT),
             values.get(DATABASE),
             values.get(USER),
             values.get(PASSWORD),
@@ -195,14 +202,37 @@ public record Settings(
       return null;
     }
     return new Address(
-        values.find(CATALOG_HOST).orElse(data.host()),
-        values.find(CATALOG_PORT).orElse(data.port()),
+        pair(
+            values.find(CATALOG_HOST).orElse(values.get(HOST)),
+            values.find(CATALOG_PORT).orElse(values.get(PORT)),
+            CATALOG_PORT),
         values.get(CATALOG_DATABASE),
         values.find(CATALOG_USER).orElse(data.user()),
         values.find(CATALOG_PASSWORD).orElse(data.password()),
         data.schema(),
         data.sslMode(),
         data.sslRootCertificate());
+  }
+
+  /** Gives each host its port, as libpq does. */
+  private static List<Host> pair(List<String> names, List<Integer> ports, Setting<?> portSetting) {
+    if (ports.size() != 1 && ports.size() != names.size()) {
+      throw new IllegalArgumentException(
+          "%s: there are %s ports for %s hosts; use one port, or one for each host"
+              .formatted(portSetting.key(), ports.size(), names.size()));
+    }
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> new Host(names.get(i), ports.get(ports.size() == 1 ? 0 : i)))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the file {@code INSTANCE-KIND} next to the epoch mark, or null if there is none. */
+  @Nullable Path markFile(String kind) {
+    return epochMark == null
+        ? null
+        : epochMark.resolveSibling(
+            epochMark.getFileName().toString().replaceFirst("-epoch$", "") + "-" + kind);
   }
 
   /** Ignoring these keys would put the catalog into a database that the operator did not intend. */

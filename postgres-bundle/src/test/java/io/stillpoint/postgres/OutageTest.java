@@ -28,6 +28,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.fixtures.postgres.RestartableServer;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Database;
+import io.stillpoint.postgres.database.PrimaryMark;
 import io.stillpoint.postgres.database.Session;
 import io.stillpoint.support.concurrent.Stages;
 import java.sql.Connection;
@@ -217,7 +218,8 @@ class OutageTest {
   @Test
   void staysAvailableWhenOnlyNewConnectionsFail() throws Exception {
     String name = TestServer.createDatabase();
-    try (Database database = Database.open("test", TestAddresses.of(name), 2, null)) {
+    try (Database database =
+        Database.open("test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false))) {
       assertEquals(1, database.read(OutageTest::selectOne, defaultDeadline()));
       TestServer.execute("postgres", "ALTER DATABASE " + name + " ALLOW_CONNECTIONS false");
       TestServer.execute(

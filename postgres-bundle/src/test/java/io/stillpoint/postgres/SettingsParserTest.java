@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.postgres.database.Address.Host;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,20 @@ class SettingsParserTest {
   }
 
   @Test
+  @Tag("PG-11")
+  void pairsHostsWithPortsInAnyOrder() {
+    assertEquals(
+        List.of(new Host("a", 5432), new Host("::1", 5432)),
+        with("host", "a, ::1").address().hosts());
+    Map<String, String> values = new HashMap<>(MINIMAL);
+    values.putAll(Map.of("host", "b,a", "port", "2,1", "catalogDatabase", "catalog"));
+    Settings settings = settings(values);
+    assertEquals(List.of(new Host("b", 2), new Host("a", 1)), settings.catalog().hosts());
+    values.putAll(Map.of("host", "a,b", "port", "1,2"));
+    assertEquals(settings.location(), settings(values).location());
+  }
+
+  @Test
   void limitsCatalogConnections() {
     Map<String, String> values = new HashMap<>(MINIMAL);
     values.putAll(Map.of("catalogDatabase", "catalog", "catalogConnections", "1"));
@@ -68,6 +84,8 @@ class SettingsParserTest {
     "instance, a b",
     "port, 0",
     "port, many",
+    "port, '1,2'",
+    "host, ','",
     "host, a/b",
     "database, ''",
     "user, ''",

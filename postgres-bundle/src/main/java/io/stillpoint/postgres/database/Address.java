@@ -3,12 +3,15 @@ package io.stillpoint.postgres.database;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The location and login settings of a database.
  *
+ * @param hosts the primary and the standbys that may replace it, in any order; not empty
  * @param password a reference to the password, resolved for each new connection
  * @param schema the schema that contains the instance's objects; instances that share a database
  *     need different schemas. It must be safe to use in SQL without quoting.
@@ -16,16 +19,63 @@ import org.jspecify.annotations.Nullable;
  * @param sslRootCertificate the path of the CA certificate, or an empty string
  */
 public record Address(
-    String host,
-    int port,
+    List<Host> hosts,
     String database,
     String user,
     SecretReference password,
     String schema,
     String sslMode,
     String sslRootCertificate) {
+  /** A host name or IP address, with its port. */
+  public record Host(String name, int port) {
+    /** Returns the form for a JDBC URL, in which an IPv6 address needs brackets. */
+    String inUrl() {
+      return (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
+    }
+
+    @Override
+    public String toString() {
+      return name + ":" + port;
+    }
+  }
+
   public Address {
+    hosts = List.copyOf(hosts);
     Objects.requireNonNull(password, "password");
+  }
+
+  /** Creates the address of a database with one host. */
+  public Address(
+      String host,
+      int port,
+      String database,
+      String user,
+      SecretReference password,
+      String schema,
+      String sslMode,
+      String sslRootCertificate) {
+    this(
+        List.of(new Host(host, port)),
+        database,
+        user,
+        password,
+        schema,
+        sslMode,
+        sslRootCertificate);
+  }
+
+  /** Returns the name of the first host. */
+  public String host() {
+    return hosts.get(0).name();
+  }
+
+  /** Returns the port of the first host. */
+  public int port() {
+    return hosts.get(0).port();
+  }
+
+  boolean hasSeveralHosts() {
+    return hosts.size() > 1;
   }
 
   /**
@@ -40,8 +90,13 @@ public record Address(
     }
   }
 
-  /** Describes the database, schema, host and port for use in messages. */
+  /** Describes the database, schema and hosts for use in messages. */
   public String location() {
-    return "database '" + database + "' (schema " + schema + ") at " + host + ":" + port;
+    return "database '" + database + "' (schema " + schema + ") at " + describeHosts();
+  }
+
+  /** Sorts the hosts, because the engine takes a changed location for a new address. */
+  String describeHosts() {
+    return hosts.stream().map(Host::toString).sorted().collect(Collectors.joining(","));
   }
 }

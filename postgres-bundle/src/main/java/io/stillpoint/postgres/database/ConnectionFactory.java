@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.database;
 
+import io.stillpoint.postgres.database.Address.Host;
 import java.io.PrintWriter;
 import java.lang.reflect.Field;
 import java.net.SocketException;
@@ -9,8 +10,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocket;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -86,31 +93,58 @@ final class ConnectionFactory implements DataSource {
   private final Driver driver = new Driver();
   private final Address address;
   private final String application;
+  private final PrimaryFinder primaries;
 
-  /** The identity of the database that this server joined, or null before it has joined. */
-  private volatile @Nullable String identity;
+  /** The pool's connections. Weak, because the pool does not report those that it closes. */
+  private final Set<PgConnection> pooled = Collections.newSetFromMap(new WeakHashMap<>());
 
-  ConnectionFactory(String instance, Address address) {
+  /** The database that this server has joined, or null. Like the set, guarded by this. */
+  private @Nullable DatabaseIdentity joined;
+
+  ConnectionFactory(String instance, Address address, PrimaryMark mark) {
     this.address = address;
     application = "stillpoint " + instance;
+    primaries =
+        new PrimaryFinder(
+            instance, address, mark, host -> logIn(List.of(host), PreferQueryMode.SIMPLE));
   }
 
-  /** Restricts new pooled connections to the database with this {@link DatabaseIdentity}. */
-  void expectIdentity(String newIdentity) {
-    identity = newIdentity;
+  /** Returns the finder, which must have searched before the first connection is opened. */
+  PrimaryFinder primaries() {
+    return primaries;
+  }
+
+  /**
+   * Restricts the pool to one database, and aborts its connections to any other. Those may still
+   * work, for example if a primary was replaced while it was frozen.
+   *
+   * @param identity null to allow no connections
+   */
+  synchronized void restrictPool(@Nullable DatabaseIdentity identity) {
+    if (!Objects.equals(identity, joined)) {
+      joined = identity;
+      for (PgConnection connection : pooled) {
+        try {
+          abort(connection);
+        } catch (SQLException e) {
+          throw new IllegalStateException("The driver cannot abort a connection", e);
+        }
+      }
+      pooled.clear();
+    }
   }
 
   /**
    * Opens a connection for the pool.
    *
-   * @throws SQLException with SQLSTATE class 08 if the database has been replaced since this server
-   *     joined it
+   * @throws SQLException with SQLSTATE class 08 if the driver has reached a standby, or any other
+   *     database than the one that this server has joined
    */
   @Override
   public Connection getConnection() throws SQLException {
     Connection connection = connect();
     try {
-      DatabaseIdentity.require(connection, identity);
+      addToPool(connection.unwrap(PgConnection.class), DatabaseIdentity.of(connection, address));
       return clearNetworkTimeout(connection);
     } catch (SQLException e) {
       connection.close();
@@ -118,9 +152,30 @@ final class ConnectionFactory implements DataSource {
     }
   }
 
-  /** Opens a connection without checking the database's identity. */
+  private synchronized void addToPool(PgConnection connection, DatabaseIdentity identity)
+      throws SQLException {
+    if (!identity.equals(joined)) {
+      throw new SQLException(
+          "the database was replaced or restored after this server connected to it",
+          SqlErrors.CONNECTION_FAILURE);
+    }
+    pooled.add(connection);
+  }
+
+  /**
+   * Opens a connection to the current primary, which this server need not have joined.
+   *
+   * @throws NoPrimaryException if the driver has reached a standby or a former primary
+   */
   Connection open() throws SQLException {
-    return clearNetworkTimeout(connect());
+    Connection connection = connect();
+    try {
+      primaries.verify(DatabaseIdentity.of(connection, address));
+      return clearNetworkTimeout(connection);
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
   }
 
   /**
@@ -152,7 +207,7 @@ final class ConnectionFactory implements DataSource {
 
   /** Opens a connection whose network timeout is still the login timeout. */
   private Connection connect() throws SQLException {
-    Connection connection = logIn(PreferQueryMode.EXTENDED);
+    Connection connection = logIn(primaries.hostsInOrder(), PreferQueryMode.EXTENDED);
     try (Statement statement = connection.createStatement()) {
       // Not sent as startup parameters, which PgBouncer rejects or discards.
       statement.execute(
@@ -183,10 +238,10 @@ final class ConnectionFactory implements DataSource {
    * Opens a connection that changes no settings and leaves no prepared statements in its session.
    */
   Connection openStateless() throws SQLException {
-    return logIn(PreferQueryMode.SIMPLE);
+    return logIn(primaries.hostsInOrder(), PreferQueryMode.SIMPLE);
   }
 
-  private Connection logIn(PreferQueryMode queryMode) throws SQLException {
+  private Connection logIn(List<Host> hosts, PreferQueryMode queryMode) throws SQLException {
     String password = address.resolvePassword();
     Properties properties = new Properties();
     properties.setProperty("user", address.user());
@@ -210,11 +265,15 @@ final class ConnectionFactory implements DataSource {
     // thread would hang.
     properties.setProperty("socketTimeout", LOGIN_TIMEOUT_SECONDS);
     properties.setProperty("cancelSignalTimeout", "1");
+    if (hosts.size() > 1) {
+      // Not "primary", which excludes a primary that is read-only but can still serve reads.
+      properties.setProperty("targetServerType", "preferPrimary");
+      // The driver would otherwise avoid a new primary for ten seconds after a failed login.
+      properties.setProperty("hostRecheckSeconds", "0");
+    }
     return driver.connect(
         "jdbc:postgresql://"
-            + (address.host().contains(":") ? "[" + address.host() + "]" : address.host())
-            + ":"
-            + address.port()
+            + hosts.stream().map(Host::inUrl).collect(Collectors.joining(","))
             + "/"
             + URLEncoder.encode(address.database(), StandardCharsets.UTF_8),
         properties);

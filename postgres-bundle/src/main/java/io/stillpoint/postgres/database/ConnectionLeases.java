@@ -151,7 +151,12 @@ final class ConnectionLeases implements AutoCloseable {
     while (true) {
       checkCanProceed(deadline);
       try {
-        return pool.getConnection();
+        Connection connection = pool.getConnection();
+        if (!connection.unwrap(PgConnection.class).isClosed()) {
+          return connection;
+        }
+        // It was aborted after a failover. A write on it would have an unknown outcome.
+        pool.evictConnection(connection);
       } catch (SQLTransientConnectionException e) {
         if (e.getCause() != null || deadline.hasPassed()) {
           throw new TransientException(

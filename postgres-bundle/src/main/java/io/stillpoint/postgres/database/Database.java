@@ -90,9 +90,13 @@ public final class Database implements AutoCloseable {
    * @throws DatabaseException if the database is unreachable or unusable
    */
   public static Database open(
-      String instance, Address address, int connections, @Nullable EpochMark mark)
+      String instance,
+      Address address,
+      int connections,
+      @Nullable EpochMark mark,
+      PrimaryMark primary)
       throws DatabaseException {
-    ConnectionFactory factory = new ConnectionFactory(instance, address);
+    ConnectionFactory factory = findPrimary(instance, address, primary);
     SessionPooling.require(factory, address);
     try (Connection connection = factory.open()) {
       requireUsable(connection, address);
@@ -118,10 +122,22 @@ public final class Database implements AutoCloseable {
    *
    * @throws DatabaseException if the database is unreachable or unusable
    */
-  public static boolean isInitialized(String instance, Address address) throws DatabaseException {
-    try (Connection connection = new ConnectionFactory(instance, address).openStateless()) {
+  public static boolean isInitialized(String instance, Address address, PrimaryMark primary)
+      throws DatabaseException {
+    try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
       String table = address.schema() + ".migrations";
       return Sql.queryText(connection, "SELECT to_regclass('" + table + "')") != null;
+    } catch (SQLException e) {
+      throw SqlErrors.connectionFailure(e, address);
+    }
+  }
+
+  private static ConnectionFactory findPrimary(String instance, Address address, PrimaryMark mark)
+      throws DatabaseException {
+    ConnectionFactory factory = new ConnectionFactory(instance, address, mark);
+    try {
+      factory.primaries().search();
+      return factory;
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
@@ -152,7 +168,6 @@ public final class Database implements AutoCloseable {
           false,
           null);
     }
-    DatabaseIdentity.requirePrimary(connection, address);
   }
 
   /**

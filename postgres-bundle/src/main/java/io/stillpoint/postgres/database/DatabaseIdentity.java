@@ -4,57 +4,42 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies a physical database by its system identifier, timeline and OID, in order to detect
- * restores. Loading a dump into a new database changes the OID. Recovering a base backup or
- * promoting a standby changes the timeline.
+ * Identifies the physical database behind a connection, in order to detect restores and failovers.
+ *
+ * @param system the system identifier, which a primary shares with its standbys and base backups
+ * @param timeline rises when a standby is promoted or a base backup is recovered. A standby may
+ *     report an earlier one than it is replaying.
+ * @param oid changes when a dump is loaded into a new database
+ * @param started when PostgreSQL started, or empty if there is only one host. It tells apart two
+ *     hosts on one timeline, and reveals a restart, during which another may have been promoted.
  */
-final class DatabaseIdentity {
+record DatabaseIdentity(String system, long timeline, long oid, boolean standby, String started) {
   private static final String SELECT =
-      "SELECT s.system_identifier || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/'"
-          + " || d.oid FROM pg_control_system() s, pg_database d"
+      "SELECT s.system_identifier::text, CASE WHEN standby THEN greatest("
+          + "(SELECT timeline_id FROM pg_control_checkpoint()),"
+          + " (SELECT min_recovery_end_timeline FROM pg_control_recovery()))"
+          + " ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint END,"
+          + " d.oid::bigint, standby, extract(epoch FROM pg_postmaster_start_time())::text"
+          + " FROM pg_control_system() s, pg_is_in_recovery() standby, pg_database d"
           + " WHERE d.datname = current_database()";
 
-  private DatabaseIdentity() {}
-
-  /**
-   * Rejects a standby, which accepts no writes and has no identity until it is promoted.
-   *
-   * @throws DatabaseException marked as unavailable, so that the instance waits for a promotion or
-   *     for the primary
-   */
-  static void requirePrimary(Connection connection, Address address)
-      throws SQLException, DatabaseException {
+  static DatabaseIdentity of(Connection connection, Address address) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_is_in_recovery()")) {
+        ResultSet row = statement.executeQuery(SELECT)) {
       row.next();
-      if (row.getBoolean(1)) {
-        throw new DatabaseException(
-            "The "
-                + address.location()
-                + " is a standby: connect to the primary, or promote the standby.",
-            true,
-            null);
-      }
+      return new DatabaseIdentity(
+          row.getString(1),
+          row.getLong(2),
+          row.getLong(3),
+          row.getBoolean(4),
+          address.hasSeveralHosts() ? row.getString(5) : "");
     }
   }
 
-  static String of(Connection connection) throws SQLException {
-    return Sql.queryText(connection, SELECT);
-  }
-
-  /**
-   * Checks that a connection leads to the expected database.
-   *
-   * @param identity the expected identity, or null to accept any
-   * @throws SQLException with SQLSTATE class 08 if the identity differs
-   */
-  static void require(Connection connection, @Nullable String identity) throws SQLException {
-    if (identity != null && !identity.equals(of(connection))) {
-      throw new SQLException(
-          "the database was replaced or restored after this server connected to it", "08006");
-    }
+  /** Returns the form in which {@link RecoveryEpoch} stores the identity. */
+  String stored() {
+    return "%s/%08X/%s".formatted(system, timeline, oid);
   }
 }

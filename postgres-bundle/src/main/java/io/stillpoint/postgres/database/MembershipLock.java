@@ -34,12 +34,15 @@ public final class MembershipLock implements AutoCloseable {
   /** The advisory lock's keys. The relation OID distinguishes schemas within one database. */
   private static final String LOCK = "(" + 0x53745045 + ", 'recovery_epoch'::regclass::oid::int)";
 
-  private static final String COUNT_SERVERS =
-      "SELECT count(DISTINCT pid) FROM pg_locks WHERE locktype = 'advisory' AND granted"
+  /** Selects the membership locks of all schemas in the current database. */
+  static final String FROM_LOCKS =
+      " FROM pg_locks WHERE locktype = 'advisory' AND granted"
           + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
           + " AND objsubid = 2 AND classid = "
-          + 0x53745045
-          + " AND objid = 'recovery_epoch'::regclass::oid";
+          + 0x53745045;
+
+  private static final String COUNT_SERVERS =
+      "SELECT count(DISTINCT pid)" + FROM_LOCKS + " AND objid = 'recovery_epoch'::regclass::oid";
 
   private final ConnectionFactory factory;
   private final Address address;
@@ -54,8 +57,8 @@ public final class MembershipLock implements AutoCloseable {
   /** The OID in the key of the held lock. It changes when the schema is dropped or restored. */
   private @Nullable String lockedRelation;
 
-  /** Whether the lock has been held before, so that the next connection is a reconnect. */
-  private boolean hasJoined;
+  /** The database on which the lock was last held. Null until the first connection. */
+  private @Nullable DatabaseIdentity joinedIdentity;
 
   private boolean closed;
 
@@ -101,28 +104,41 @@ public final class MembershipLock implements AutoCloseable {
     return hasStandbys;
   }
 
-  /** Reacquires the lock if the connection was lost, then sends and receives notifications. */
+  /**
+   * Reacquires the lock if the connection was lost or the primary replaced, then sends and receives
+   * notifications.
+   */
   synchronized void refresh() throws DatabaseException {
     try {
       if (closed) {
         return;
       }
+      if (connection != null && factory.primaries().isPrimaryReplaced()) {
+        factory.restrictPool(null);
+        disconnect();
+      }
       if (connection == null
           || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)
           || !lockRelation(connection).equals(lockedRelation)) {
         disconnect();
+        boolean rejoining = joinedIdentity != null;
+        if (rejoining) {
+          factory.primaries().search();
+        }
         connection = connectAndLock();
-        if (hasJoined) {
+        if (rejoining) {
           // Notifications may have been missed while disconnected.
           notified.set(true);
         }
-        hasJoined = true;
       }
       try (Statement statement = connection.createStatement()) {
         hasStandbys =
             isTrue(statement, "SELECT current_setting('synchronous_standby_names') <> ''");
       }
       exchangeNotifications(connection);
+    } catch (NoPrimaryException e) {
+      factory.restrictPool(null);
+      throw SqlErrors.connectionFailure(e, address);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
@@ -156,21 +172,25 @@ public final class MembershipLock implements AutoCloseable {
     Connection candidate = factory.open();
     boolean joined = false;
     try (Statement statement = candidate.createStatement()) {
-      DatabaseIdentity.requirePrimary(candidate, address);
-      String identity = DatabaseIdentity.of(candidate);
       candidate.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+      DatabaseIdentity identity = DatabaseIdentity.of(candidate, address);
+      if (!identity.equals(joinedIdentity)) {
+        // Joining can take long, or fail. The earlier database must not serve meanwhile.
+        factory.restrictPool(null);
+      }
       statement.execute("SET lock_timeout = 3000");
       lockedRelation = lockRelation(candidate);
       backendPid = SessionPooling.backendPid(candidate);
       boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
       // Blocks while another server holds the exclusive lock to raise the epoch.
       statement.execute("SELECT pg_advisory_lock_shared" + LOCK);
-      RecoveryEpoch.raiseIfNeeded(candidate, identity, alone, mark);
+      RecoveryEpoch.raiseIfNeeded(candidate, identity.stored(), alone, mark);
       if (alone) {
         statement.execute("SELECT pg_advisory_unlock" + LOCK);
       }
       statement.execute("LISTEN \"" + channel + "\"");
-      factory.expectIdentity(identity);
+      factory.restrictPool(identity);
+      joinedIdentity = identity;
       joined = true;
       return candidate;
     } finally {

@@ -1,5 +1,6 @@
 package io.stillpoint.postgres.database;
 
+import io.stillpoint.support.concurrent.Failures;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class SqlErrors {
   static final String INVALID_AUTHORIZATION = "28000";
   static final String TRANSACTION_RESOLUTION_UNKNOWN = "08007";
+  static final String CONNECTION_FAILURE = "08006";
+  static final String IO_ERROR = "58030";
   private static final String UNDEFINED_TABLE = "42P01";
   private static final String UNIQUE_VIOLATION = "23505";
   private static final String LOCK_NOT_AVAILABLE = "55P03";
@@ -52,6 +55,11 @@ public final class SqlErrors {
   /** Returns whether the connection was lost, leaving the outcome of its statement unknown. */
   public static boolean isConnectionLost(SQLException e) {
     return state(e).startsWith("08") || SHUTDOWN.contains(state(e));
+  }
+
+  /** Returns whether a login failed because the host is down, as opposed to being rejected. */
+  static boolean isUnreachable(SQLException e) {
+    return isConnectionLost(e) && !LOGIN.contains(state(e));
   }
 
   /**
@@ -146,15 +154,16 @@ public final class SqlErrors {
    * Translates a failure to open a database into an exception that tells the operator what to do.
    */
   static DatabaseException connectionFailure(SQLException e, Address address) {
+    if (e instanceof NoPrimaryException) {
+      return new DatabaseException(Failures.message(e), true, e);
+    }
     String state = state(e);
     if (LOGIN.contains(state)) {
       return new DatabaseException(
           "Role '"
               + address.user()
               + "' cannot log in at "
-              + address.host()
-              + ":"
-              + address.port()
+              + address.describeHosts()
               + " ("
               + e.getMessage()
               + "): check user, password and pg_hba.conf.",
@@ -166,9 +175,7 @@ public final class SqlErrors {
           "There is no database '"
               + address.database()
               + "' at "
-              + address.host()
-              + ":"
-              + address.port()
+              + address.describeHosts()
               + ": create it, encoded in UTF-8.",
           false,
           e);

@@ -60,7 +60,7 @@ class ConnectionFactoryTest {
       String setting, String configured, String expected, String message) throws SQLException {
     TestServer.execute(
         database, "ALTER DATABASE " + database + " SET " + setting + " = '" + configured + "'");
-    try (Connection session = new ConnectionFactory("test", TestAddresses.of(database)).open();
+    try (Connection session = open(TestAddresses.of(database));
         Statement statement = session.createStatement()) {
       assertEquals(expected, show(statement, setting), message);
       try (ResultSet row =
@@ -76,8 +76,7 @@ class ConnectionFactoryTest {
   @Tag("DDB-4")
   void keepsIsolationAfterConfigurationReload() throws Exception {
     try (RestartableServer server = RestartableServer.start(TestServer.folder());
-        Connection session =
-            new ConnectionFactory("test", TestAddresses.of(server.port(), "postgres")).open();
+        Connection session = open(TestAddresses.of(server.port(), "postgres"));
         Connection operator = server.connect("postgres");
         Statement change = operator.createStatement();
         Statement statement = session.createStatement()) {
@@ -105,18 +104,21 @@ class ConnectionFactoryTest {
   void connectsWhenClientCheckIsUnsupported() throws SQLException {
     String setting = "client_connection_check_interval";
     Address address = TestAddresses.of(database);
-    try (Connection session = new ConnectionFactory("test", address).open();
+    try (Connection session = open(address);
         Statement statement = session.createStatement()) {
       assertEquals("500ms", show(statement, setting), "the check is enabled where supported");
     }
     try (FaultProxy proxy = new FaultProxy()) {
       proxy.replace("500", "-50");
-      try (Connection session =
-              new ConnectionFactory("test", TestAddresses.of(proxy.port(), database)).open();
+      try (Connection session = open(TestAddresses.of(proxy.port(), database));
           Statement statement = session.createStatement()) {
         assertEquals("0", show(statement, setting), "the login succeeds without the setting");
       }
     }
+  }
+
+  private static Connection open(Address address) throws SQLException {
+    return new ConnectionFactory("test", address, new PrimaryMark(null, false)).open();
   }
 
   private static String show(Statement statement, String setting) throws SQLException {
@@ -143,7 +145,7 @@ class ConnectionFactoryTest {
             + " LOOP EXECUTE format('ALTER DATABASE "
             + database
             + " SET %I = 2000', bound); END LOOP; END $$");
-    try (Connection session = new ConnectionFactory("test", TestAddresses.of(database)).open();
+    try (Connection session = open(TestAddresses.of(database));
         Statement statement = session.createStatement();
         ResultSet row =
             statement.executeQuery("SELECT string_agg(DISTINCT setting, ' ')" + timeouts)) {

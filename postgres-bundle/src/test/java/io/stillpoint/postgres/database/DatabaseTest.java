@@ -41,7 +41,7 @@ class DatabaseTest {
   @BeforeEach
   void open() throws DatabaseException {
     name = TestServer.createDatabase();
-    database = Database.open("test", TestAddresses.of(name), 2, null);
+    database = Database.open("test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false));
     database.write(
         session -> {
           session.execute("CREATE TABLE numbers (n integer PRIMARY KEY)");
@@ -242,7 +242,12 @@ class DatabaseTest {
         Connection operator = server.connect("postgres");
         Statement statement = operator.createStatement()) {
       try (Database replicated =
-          Database.open("test", TestAddresses.of(server.port(), "postgres"), 2, null)) {
+          Database.open(
+              "test",
+              TestAddresses.of(server.port(), "postgres"),
+              2,
+              null,
+              new PrimaryMark(null, false))) {
         statement.execute("CREATE TABLE stillpoint.numbers (n integer PRIMARY KEY)");
         statement.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         statement.execute("SELECT pg_reload_conf()");
@@ -277,7 +282,13 @@ class DatabaseTest {
   @Tag("RT-4")
   void releasesConnectionWhenRollbackHangs() throws Exception {
     try (FaultProxy proxy = new FaultProxy();
-        Database proxied = Database.open("test", TestAddresses.of(proxy.port(), name), 1, null)) {
+        Database proxied =
+            Database.open(
+                "test",
+                TestAddresses.of(proxy.port(), name),
+                1,
+                null,
+                new PrimaryMark(null, false))) {
       PinnedConnection held = proxied.pin(defaultDeadline());
       held.session().begin();
       assertEquals(1, queryInt(held.session(), "SELECT 1"));

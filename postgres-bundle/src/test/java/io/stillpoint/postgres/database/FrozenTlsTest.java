@@ -52,7 +52,8 @@ class FrozenTlsTest {
               base.schema(),
               "require",
               "");
-      try (Database database = Database.open("test", address, 1, null)) {
+      try (Database database =
+          Database.open("test", address, 1, null, new PrimaryMark(null, false))) {
         try {
           Throwable failure =
               CompletableFuture.runAsync(() -> send(database, 32 << 20, 3), threads)

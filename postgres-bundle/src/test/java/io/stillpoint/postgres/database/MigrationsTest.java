@@ -39,7 +39,8 @@ class MigrationsTest {
 
   private DatabaseException openFailure(Address address) {
     return assertThrows(
-        DatabaseException.class, () -> Database.open("test", address, 2, null).close());
+        DatabaseException.class,
+        () -> Database.open("test", address, 2, null, new PrimaryMark(null, false)).close());
   }
 
   private static Address with(Address address, String database, String user, String schema) {
@@ -72,7 +73,9 @@ class MigrationsTest {
         opened.add(
             pool.submit(
                 () -> {
-                  Database.open("test", TestAddresses.of(name), 2, null).close();
+                  Database.open(
+                          "test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false))
+                      .close();
                   return null;
                 }));
       }
@@ -88,14 +91,16 @@ class MigrationsTest {
   @Test
   void supportsSeveralInstancesInSeparateSchemas() throws Exception {
     Address address = TestAddresses.of(name);
-    Database.open("one", address, 2, null).close();
-    Database.open("two", with(address, name, "postgres", "other"), 2, null).close();
+    Database.open("one", address, 2, null, new PrimaryMark(null, false)).close();
+    Database.open(
+            "two", with(address, name, "postgres", "other"), 2, null, new PrimaryMark(null, false))
+        .close();
     assertEquals(Migrations.latestVersion(), versions("other"));
   }
 
   @Test
   void rejectsNewerSchemaVersion() throws Exception {
-    Database.open("test", TestAddresses.of(name), 2, null).close();
+    Database.open("test", TestAddresses.of(name), 2, null, new PrimaryMark(null, false)).close();
     TestServer.execute(
         name,
         "INSERT INTO stillpoint.migrations VALUES ("

@@ -31,6 +31,7 @@ class MutantsTest {
           RocksMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
+          PostgresFailoverMutants.all(),
           PostgresSnapshotMutants.all(),
           PostgresDropMutants.all(),
           PostgresSeparateMutants.all());

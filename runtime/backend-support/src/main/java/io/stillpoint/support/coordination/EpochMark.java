@@ -1,15 +1,12 @@
 package io.stillpoint.support.coordination;
 
+import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -52,27 +49,8 @@ public final class EpochMark {
 
   /** Replaces the recorded epoch atomically and durably. */
   public void write(long epoch) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.createDirectories(file.getParent());
-      try (FileChannel channel =
-          FileChannel.open(
-              temporary,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE)) {
-        ByteBuffer bytes =
-            ByteBuffer.wrap(("epoch " + epoch + "\n").getBytes(StandardCharsets.US_ASCII));
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        channel.force(true);
-      }
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel folder = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-        folder.force(true);
-      }
+      DurableFiles.replace(file, ("epoch " + epoch + "\n").getBytes(StandardCharsets.US_ASCII));
     } catch (IOException e) {
       throw new IOException(
           file + " cannot be written: check its folder's owner, mode and free space.", e);
