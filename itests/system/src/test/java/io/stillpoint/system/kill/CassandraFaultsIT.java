@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -335,10 +334,6 @@ class CassandraFaultsIT {
     return OnlineIndex.with(table, ADDED_INDEX);
   }
 
-  /**
-   * Dumps a table until two dumps agree, because a request whose client has timed out may still be
-   * running.
-   */
   private Dump stableDump(ServerProcess server, TableModel table) throws Exception {
     // An index scan asks one replica, which may have missed writes. Reading all replicas repairs
     // it.
@@ -346,18 +341,7 @@ class CassandraFaultsIT {
         SimpleStatement.newInstance("SELECT * FROM faults.entries_0")
             .setConsistencyLevel(ConsistencyLevel.ALL)
             .setPageSize(200);
-    AtomicReference<Dump> latest = new AtomicReference<>();
-    steps.retryUntil(
-        "the table stops changing",
-        () -> {
-          cluster.session().execute(repair).all();
-          Dump dump = Workloads.dump(server, table);
-          Dump previous = latest.getAndSet(dump);
-          return previous != null
-              && previous.items().equals(dump.items())
-              && previous.indexes().equals(dump.indexes());
-        });
-    return latest.get();
+    return steps.stableDump(server, table, () -> cluster.session().execute(repair).all());
   }
 
   private void awaitProgress(String state, TransferClients... all) throws Exception {

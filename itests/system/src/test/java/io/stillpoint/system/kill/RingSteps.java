@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.datastax.oss.driver.api.core.DriverException;
 import io.stillpoint.system.StreamConsumer;
+import io.stillpoint.tck.history.check.Dump;
+import io.stillpoint.tck.history.check.TableModel;
 import io.stillpoint.tck.history.load.SdkTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,8 +25,8 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
- * The steps of {@link CassandraFaultsIT} and {@link ShardedMongoFaultsIT} that are not part of the
- * history. Each is repeated until it succeeds.
+ * The steps of {@link CassandraFaultsIT}, {@link ShardedMongoFaultsIT} and {@link
+ * OneDatabaseScenario} that are not part of the history. Each is repeated until it succeeds.
  */
 final class RingSteps {
   /** Generous, because seven processes may share two busy cores. */
@@ -89,18 +91,44 @@ final class RingSteps {
 
   /** Replaying the stream fails if a record is missing, repeated or out of order. */
   void assertStreamAndRestoreMatch(DynamoDbClient sdk, String table, Instant now) throws Exception {
-    Set<Map<String, AttributeValue>> items = scan(sdk, table);
-    assertEquals(items, restoreLatest(sdk, table, table + "-restored", now), "the restored table");
     try (StreamConsumer consumer =
         retry("the stream opens", () -> new StreamConsumer(sdk, table))) {
-      // The restore has waited until the log was complete.
-      int records = -1;
-      for (int read = 0; read > records; read = retry("a page is read", consumer::poll).size()) {
-        records = read;
-      }
-      assertEquals(items, consumer.replay(), "the replayed stream");
-      log(records + " stream records and a restore match the " + items.size() + " items");
+      assertStreamAndRestoreMatch(sdk, table, now, consumer);
     }
+  }
+
+  /** Does the same with a consumer that may have read a part of the stream already. */
+  void assertStreamAndRestoreMatch(
+      DynamoDbClient sdk, String table, Instant now, StreamConsumer consumer) throws Exception {
+    Set<Map<String, AttributeValue>> items = scan(sdk, table);
+    assertEquals(items, restoreLatest(sdk, table, table + "-restored", now), "the restored table");
+    // The restore has waited until the log was complete.
+    int records = -1;
+    for (int read = 0; read > records; read = retry("a page is read", consumer::poll).size()) {
+      records = read;
+    }
+    assertEquals(items, consumer.replay(), "the replayed stream");
+    log(records + " stream records and a restore match the " + items.size() + " items");
+  }
+
+  /**
+   * Dumps a table until two dumps agree, because a request whose client has timed out may still be
+   * running.
+   */
+  Dump stableDump(ServerProcess server, TableModel table, Runnable beforeEachDump)
+      throws Exception {
+    AtomicReference<Dump> latest = new AtomicReference<>();
+    retryUntil(
+        "the table stops changing",
+        () -> {
+          beforeEachDump.run();
+          Dump dump = Workloads.dump(server, table);
+          Dump previous = latest.getAndSet(dump);
+          return previous != null
+              && previous.items().equals(dump.items())
+              && previous.indexes().equals(dump.indexes());
+        });
+    return latest.get();
   }
 
   /** Returns the items of a restore that includes all writes until {@code now}. */
@@ -153,7 +181,7 @@ final class RingSteps {
     return scan(sdk, target);
   }
 
-  private void awaitRestorable(DynamoDbClient sdk, String table, Instant time) throws Exception {
+  void awaitRestorable(DynamoDbClient sdk, String table, Instant time) throws Exception {
     retryUntil(
         table + " is restorable to " + time,
         () -> {
@@ -166,7 +194,7 @@ final class RingSteps {
         });
   }
 
-  private Set<Map<String, AttributeValue>> scan(DynamoDbClient sdk, String table) throws Exception {
+  Set<Map<String, AttributeValue>> scan(DynamoDbClient sdk, String table) throws Exception {
     return retry(
         table + " is scanned",
         () ->
