@@ -46,9 +46,6 @@ abstract class OneDatabaseScenario {
   private static final String RESTORED = "restored";
   private static final String INDEX = "added";
 
-  /** Enough for the backfill and the restore to outlast the requests that start them. */
-  private static final int PRELOADED_ITEMS = 1_000;
-
   /** Has ten times the default step limit, because each unknown outcome widens the search. */
   private static final HistoryChecker CHECKER =
       new HistoryChecker(200_000_000, 16, Duration.ofSeconds(10));
@@ -70,6 +67,11 @@ abstract class OneDatabaseScenario {
 
   /** Starts the killed node again. */
   abstract void restartNode() throws Exception;
+
+  /** Returns enough for the backfill and the restore to outlast the requests that start them. */
+  int preloadedItems() {
+    return 1_000;
+  }
 
   /** Runs for the data folder of one server after the other, under load and before the kills. */
   void beforeKills(Path data) throws Exception {}
@@ -95,9 +97,10 @@ abstract class OneDatabaseScenario {
         ServerProcess victim = ServerProcess.start(folder.resolve("victim"), config);
         DynamoDbClient sdk = Workloads.connect(survivor)) {
       steps.createTable(sdk, TABLE);
-      Workloads.preload(sdk, table, history, PRELOADED_ITEMS);
+      Workloads.preload(sdk, table, history, preloadedItems(), 1);
       new Transfers(new SdkClient(sdk, table), TABLE, history).openAccounts();
       steps.awaitRestorable(sdk, TABLE, Instant.now());
+      steps.log("preloaded");
       try (StreamConsumer consumer = new StreamConsumer(sdk, TABLE);
           TransferClients onSurvivor = new TransferClients(survivor, table, history, seed);
           TransferClients onVictim = new TransferClients(victim, table, history, seed + 1)) {
@@ -168,7 +171,7 @@ abstract class OneDatabaseScenario {
     Set<Map<String, AttributeValue>> items = steps.scan(sdk, RESTORED);
     Transfers.assertBalanced(items);
     assertEquals(
-        PRELOADED_ITEMS,
+        preloadedItems(),
         items.stream().filter(item -> item.get(WorkloadSchema.HASH).s().startsWith("f")).count(),
         "the preloaded items in the restored table");
   }

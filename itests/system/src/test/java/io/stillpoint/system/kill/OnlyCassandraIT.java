@@ -35,6 +35,11 @@ class OnlyCassandraIT extends OneDatabaseScenario {
   }
 
   @Override
+  int preloadedItems() {
+    return 200;
+  }
+
+  @Override
   void killNode() {
     cluster.nodes().get(1).kill();
   }

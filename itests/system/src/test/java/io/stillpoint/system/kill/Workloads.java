@@ -115,8 +115,14 @@ public final class Workloads {
    */
   public static void preload(DynamoDbClient sdk, TableModel table, History history, int items)
       throws Exception {
+    preload(sdk, table, history, items, THREADS);
+  }
+
+  /** Does the same with a given number of concurrent batches. */
+  static void preload(DynamoDbClient sdk, TableModel table, History history, int items, int threads)
+      throws Exception {
     Client client = new SdkClient(sdk, table);
-    ExecutorService pool = Executors.newFixedThreadPool(THREADS);
+    ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
       List<Future<?>> batches = new ArrayList<>();
       for (int from = 0; from < items; from += BATCH) {
