@@ -33,6 +33,7 @@ class MutantsTest {
           ElusiveMutants.all(),
           PostgresBatchMutants.all(),
           PostgresCoordinationMutants.all(),
+          PostgresFailoverMutants.all(),
           PostgresSnapshotMutants.all(),
           PostgresDropMutants.all(),
           PostgresSeparateMutants.all());
