@@ -1,6 +1,7 @@
 package io.stillpoint.engine.dynamodb.dispatch;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StorageEngine;
@@ -30,6 +31,8 @@ import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.memory.MemoryBudget;
+import io.stillpoint.support.metadata.GenericStore;
+import io.stillpoint.support.metadata.Member;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -71,7 +74,19 @@ final class Server implements AutoCloseable {
       MemoryBudget requests,
       MemoryBudget responses) {
     this.storage = storage;
+    // The tables are only cached, so the metadata store must be unavailable, and not just empty.
+    CoordinationStore withdrawn = new GenericStore(storage, () -> new Member("", null, false));
+    backends
+        .services()
+        .addCoordination(
+            withdrawn,
+            Map.of(
+                BackendProperties.INSTANCE,
+                INSTANCE,
+                BackendProperties.CONTRACT,
+                BackendProperties.CONTRACT_VERSION));
     addInstance(INSTANCE, storage, concurrency);
+    backends.services().removeCoordination(withdrawn);
     engine =
         new EngineAssembly(
             Authenticator.NONE,
