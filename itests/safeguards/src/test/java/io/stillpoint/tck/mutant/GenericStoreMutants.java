@@ -15,7 +15,7 @@ final class GenericStoreMutants {
                 "generic store: deleted table recreated",
                 TEST + "neverRecreatesDeletedTable",
                 "COORD-12/lost")
-            .edit(TABLE, "storage.describe(RECEIPT_ID, deadline).isPresent()", "false"),
+            .edit(TABLE, "storage.describe(CREATED_ID, deadline).isPresent()", "false"),
         Mutant.of(
                 "generic store: empty database taken for a new one",
                 TEST + "neverRecreatesTableOfRunningServerInEmptyDatabase",

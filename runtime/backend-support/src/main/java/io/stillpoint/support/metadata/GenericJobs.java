@@ -253,15 +253,12 @@ final class GenericJobs implements JobQueue {
   private static Optional<Located> locate(Transaction transaction, String id) {
     // No key is reused, so a job that is found there needs no check of its ID's entry. A checkpoint
     // is then a batch of one entry, which is the cheapest kind.
-    return transaction
-        .peek(byId(id))
-        .map(Key::decode)
-        .flatMap(
-            key ->
-                transaction.get(key).isPresent()
-                    ? Optional.of(key)
-                    : transaction.get(byId(id)).map(Key::decode))
-        .map(key -> new Located(key, StoredJob.decode(transaction.require(key))));
+    Optional<Key> current = transaction.peek(byId(id)).map(Key::decode);
+    if (current.isPresent() && transaction.get(current.get()).isEmpty()) {
+      // The job was completed or purged between the two reads.
+      current = transaction.get(byId(id)).map(Key::decode);
+    }
+    return current.map(key -> new Located(key, StoredJob.decode(transaction.require(key))));
   }
 
   private void update(Transaction transaction, Located found, StoredJob next) {

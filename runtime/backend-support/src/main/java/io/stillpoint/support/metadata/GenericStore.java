@@ -49,7 +49,7 @@ public final class GenericStore implements CoordinationStore, AutoCloseable {
 
   /** Returns whether a table belongs to the store. Its document is not a table definition. */
   public static boolean owns(TableId table) {
-    return table.equals(MetadataTable.ID) || table.equals(MetadataTable.RECEIPT_ID);
+    return table.equals(MetadataTable.ID) || table.equals(MetadataTable.CREATED_ID);
   }
 
   @Override

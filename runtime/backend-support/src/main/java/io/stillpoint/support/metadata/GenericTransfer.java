@@ -1,6 +1,9 @@
 package io.stillpoint.support.metadata;
 
+import io.stillpoint.api.coordination.Intent;
+import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.StoreTransfer;
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
@@ -44,29 +47,33 @@ record GenericTransfer(MetadataTable table, Membership membership) implements St
             .flatMap(
                 entry -> Key.of(entry.key(), header).map(key -> Stored.of(key, entry)).stream())
             .toList();
-    return new Contents(
-        header.epoch(),
+    long revision =
         ofKind(all, Key.Kind.ROWS)
             .mapToLong(stored -> GenericRows.revision(stored.value()))
-            .reduce(header.revisionFloor(), Math::max),
+            .reduce(header.revisionFloor(), Math::max);
+    List<VersionedRow> rows =
         ofKind(all, Key.Kind.ROWS)
             .filter(GenericTransfer::isElement)
             .map(stored -> GenericRows.decode(stored.key(), stored.value()))
-            .toList(),
+            .toList();
+    List<Intent> intents =
         ofKind(all, Key.Kind.INTENT)
             .map(stored -> Numbered.decode(stored.value()))
             .sorted(Comparator.comparingLong(Numbered::position))
             .map(Numbered::intent)
-            .toList(),
+            .toList();
+    List<Job> jobs =
         Stream.concat(ofKind(all, Key.Kind.UNFINISHED_JOBS), ofKind(all, Key.Kind.DONE_JOBS))
             .filter(GenericTransfer::isElement)
             .map(stored -> StoredJob.decode(stored.value()))
             .sorted(Comparator.comparingLong(StoredJob::position))
             .map(StoredJob::job)
-            .toList(),
+            .toList();
+    List<Published> publications =
         ofKind(all, Key.Kind.PUBLICATION)
             .map(stored -> GenericPublications.decode(stored.value()))
-            .toList());
+            .toList();
+    return new Contents(header.epoch(), revision, rows, intents, jobs, publications);
   }
 
   private static Stream<Stored> ofKind(List<Stored> all, Key.Kind kind) {

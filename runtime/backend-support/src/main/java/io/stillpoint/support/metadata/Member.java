@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param id unique among the servers; a restarted server with the same ID replaces its predecessor
  * @param mark the file of the {@code EpochMark}, or null if the server keeps no files
  * @param shared whether other servers can have the database open at the same time
+ * @param heartbeatInterval the pause between heartbeats; the same on all servers
  */
 public record Member(String id, @Nullable Path mark, boolean shared, Duration heartbeatInterval) {
   /** Creates a member that writes a heartbeat every two seconds. */

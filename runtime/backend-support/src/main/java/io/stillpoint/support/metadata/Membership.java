@@ -19,7 +19,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +81,7 @@ final class Membership {
     }
   }
 
+  /** Creates the store if it is new, and begins a new epoch unless another server is running. */
   private void enter(Deadline deadline) {
     if (joined) {
       return;
@@ -144,6 +144,7 @@ final class Membership {
     }
   }
 
+  /** Writes a heartbeat and returns its number. After a restore, it first begins a new epoch. */
   private long beat(Transaction transaction, Deadline deadline) {
     Roster roster = Roster.read(transaction);
     long stored = Math.max(roster.heartbeat(), transaction.header().epoch());
@@ -174,11 +175,8 @@ final class Membership {
         deadline,
         () -> {
           long heartbeat = Roster.read(new Transaction(view, view.header(), deadline)).heartbeat();
-          long number =
-              1
-                  + LongStream.of(floor, highest, heartbeat, view.header().epoch())
-                      .max()
-                      .orElseThrow();
+          long stored = Math.max(heartbeat, view.header().epoch());
+          long number = 1 + Math.max(floor, Math.max(highest, stored));
           // The mark first: a crash in between then only skips a number.
           writeMark(number);
           View next = view.alter(header.inEpoch(number), deadline);
@@ -191,6 +189,7 @@ final class Membership {
     return !liveOthers(table.transact(deadline, Roster::read)).isEmpty();
   }
 
+  /** Returns a mutable copy of the roster's other servers, without those that have gone silent. */
   private Map<String, Long> liveOthers(Roster roster) {
     Member self = member.get();
     Map<String, Long> others = new TreeMap<>(self.shared() ? roster.servers() : Map.of());

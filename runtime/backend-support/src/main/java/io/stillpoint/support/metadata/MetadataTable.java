@@ -34,9 +34,11 @@ import org.jspecify.annotations.Nullable;
 final class MetadataTable {
   private static final String ACCOUNT = "stillpoint";
   private static final String NAME = "metadata";
-  private static final String RECEIPT_NAME = "metadata-created";
+  private static final String CREATED_NAME = "metadata-created";
   static final TableId ID = idOf(NAME);
-  static final TableId RECEIPT_ID = idOf(RECEIPT_NAME);
+
+  /** The empty table whose existence shows that the store was created. */
+  static final TableId CREATED_ID = idOf(CREATED_NAME);
 
   private static final Key MOVE_MARKER =
       GenericRows.key(GenericStore.MOVE_COLLECTION, GenericStore.MOVE_KEY);
@@ -93,7 +95,7 @@ final class MetadataTable {
   /** Reads the current view from the catalog. Returns empty if the store was never created. */
   Optional<View> find(Deadline deadline) {
     Optional<View> view = describe(deadline).filter(found -> found.header().isInUse());
-    if (view.isEmpty() && (seen || storage.describe(RECEIPT_ID, deadline).isPresent())) {
+    if (view.isEmpty() && (seen || storage.describe(CREATED_ID, deadline).isPresent())) {
       // Another server may have created both since the first look.
       view = describe(deadline).filter(found -> found.header().isInUse());
       if (view.isEmpty()) {
@@ -120,8 +122,8 @@ final class MetadataTable {
   /** Creates the store, or completes its creation. Any number of servers may do so at once. */
   void createIfNew(Deadline deadline) {
     retry(deadline, () -> find(deadline).orElseGet(() -> create(deadline)));
-    if (storage.describe(RECEIPT_ID, deadline).isEmpty()) {
-      createTable(RECEIPT_ID, RECEIPT_NAME, deadline);
+    if (storage.describe(CREATED_ID, deadline).isEmpty()) {
+      createTable(CREATED_ID, CREATED_NAME, deadline);
     }
   }
 
@@ -142,7 +144,7 @@ final class MetadataTable {
     return storage.create(new NewTable(id, ACCOUNT, name, Set.of(), document, revision), deadline);
   }
 
-  /** Returns whether a move keeps this server from using the store. */
+  /** Returns whether a move keeps this server from using the store. If not, caches the view. */
   boolean isMoving(View view, Deadline deadline) {
     if (view.equals(cached) || view.read(List.of(MOVE_MARKER), deadline).isEmpty()) {
       cached = view;

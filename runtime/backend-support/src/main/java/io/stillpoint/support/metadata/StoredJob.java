@@ -102,7 +102,7 @@ record StoredJob(Job job, long position, Optional<Grant> grant, Hold hold) {
 
   static StoredJob decode(Bytes stored) {
     Decoder in = new Decoder(stored);
-    return new StoredJob(
+    Job job =
         new Job(
             in.text(),
             in.text(),
@@ -112,9 +112,12 @@ record StoredJob(Job job, long position, Optional<Grant> grant, Hold hold) {
             in.text(),
             in.bytes(),
             in.flag(),
-            in.bytes()),
-        in.number(),
-        in.flag() ? Optional.of(new Grant(in.number(), in.text())) : Optional.empty(),
-        new Hold(in.number(), Duration.ofMillis(in.number()), Instant.ofEpochMilli(in.number())));
+            in.bytes());
+    long position = in.number();
+    Optional<Grant> grant =
+        in.flag() ? Optional.of(new Grant(in.number(), in.text())) : Optional.empty();
+    Hold hold =
+        new Hold(in.number(), Duration.ofMillis(in.number()), Instant.ofEpochMilli(in.number()));
+    return new StoredJob(job, position, grant, hold);
   }
 }

@@ -70,6 +70,7 @@ final class Transaction {
     unread.forEach(key -> reads.put(key, Optional.ofNullable(found.get(key))));
   }
 
+  /** Returns a value. The transaction commits only if it is unchanged, or still absent. */
   Optional<Bytes> get(Key key) {
     prefetch(List.of(key));
     return writes.getOrDefault(key, reads.getOrDefault(key, Optional.empty()).map(Stored::value));
@@ -138,19 +139,24 @@ final class Transaction {
 
   private Change toChange(TableId table, Key key) {
     EntryKey entry = key.toEntryKey(header);
-    Optional<Stored> read = reads.getOrDefault(key, Optional.empty());
-    Expectation expected =
-        !reads.containsKey(key)
-            ? Expectation.any()
-            : read.map(Stored::writeId).map(Expectation::writtenBy).orElse(Expectation.absent());
-    Optional<Bytes> written = writes.getOrDefault(key, Optional.empty());
+    Expectation expected = expectation(key);
     if (!writes.containsKey(key)) {
       return Change.check(table, Spaces.ITEMS, entry, expected);
     }
+    Optional<Bytes> written = writes.getOrDefault(key, Optional.empty());
     return written.isEmpty()
         ? Change.delete(table, Spaces.ITEMS, entry, expected)
         : Change.put(
             table, Spaces.ITEMS, entry, expected, Stored.toEntryValue(entry, written.get()));
+  }
+
+  /** Expects an entry as it was read. One that was only written may be in any state. */
+  private Expectation expectation(Key key) {
+    if (!reads.containsKey(key)) {
+      return Expectation.any();
+    }
+    Optional<Stored> read = reads.getOrDefault(key, Optional.empty());
+    return read.map(Stored::writeId).map(Expectation::writtenBy).orElse(Expectation.absent());
   }
 
   private void requireUnchangedReads() {

@@ -144,7 +144,7 @@ public interface BackendUnderTest extends AutoCloseable {
   interface Instance extends AutoCloseable {
     StorageEngine storage();
 
-    /** Returns the coordination store, or null if the backend has none. */
+    /** Returns the backend's own coordination store, or null to have the generic one tested. */
     default @Nullable CoordinationStore coordination() {
       return null;
     }

@@ -38,7 +38,13 @@ public final class TwoProcesses {
 
   private TwoProcesses() {}
 
-  /** Fails if both processes write the same value. The other process is killed afterward. */
+  /**
+   * Fails if both processes write the same value. The other process is killed afterward.
+   *
+   * @param id the assertion ID of a failure
+   * @param own this process's instance, which stays open
+   * @param opener opens the same database in the other process
+   */
   public static void requireNoLostUpdate(
       String id,
       BackendUnderTest.Instance own,
