@@ -139,15 +139,23 @@ public final class CommitProtocol implements AutoCloseable {
           if (canBeDirect(group)) {
             tryDirectWrite(group, latest);
           }
+          // Takes only the batches that the direct write has left open.
           commitWithLocks(group.stream().map(RowWrite::batch).toList(), latest);
           return null;
         });
   }
 
+  /** If only the CQL table prevents a direct write, this also requests its upgrade. */
   private boolean canBeDirect(List<RowWrite> group) {
-    return group.stream().allMatch(RowWrite::canBeDirect)
-        && recovery.allServersCanRevoke()
-        && upgrade.isReadyElseRequest(group.get(0).intent().row().partition().cqlTable());
+    if (!group.stream().allMatch(RowWrite::canBeDirect) || !recovery.allServersCanRevoke()) {
+      return false;
+    }
+    String cqlTable = group.get(0).intent().row().partition().cqlTable();
+    boolean ready = upgrade.isReady(cqlTable);
+    if (!ready) {
+      upgrade.request(cqlTable);
+    }
+    return ready;
   }
 
   private void tryDirectWrite(List<RowWrite> group, Deadline deadline) {
@@ -324,6 +332,7 @@ public final class CommitProtocol implements AutoCloseable {
     return recovery.rank();
   }
 
+  /** Returns the measurements for {@code backend:info}. Does not block. */
   public List<Gauge> gauges() {
     return List.of(
         new Gauge("row_writes", rowWrites.get(), "Writes of one item that are queued or running"));

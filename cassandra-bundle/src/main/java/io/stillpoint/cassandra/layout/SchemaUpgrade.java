@@ -17,16 +17,16 @@ public final class SchemaUpgrade {
     this.database = database;
   }
 
-  /** Returns whether a table is ready for direct writes, and otherwise requests its upgrade. */
-  public boolean isReadyElseRequest(String table) {
-    if (!Schema.keepsTombstones(table)) {
-      return false;
-    }
-    boolean ready = database.hasColumn(table, Schema.RECEIPTS);
-    if (!ready) {
+  /** Returns whether a table can take direct writes now. Does not block. */
+  public boolean isReady(String table) {
+    return Schema.keepsTombstones(table) && database.hasColumn(table, Schema.RECEIPTS);
+  }
+
+  /** Requests a table's upgrade. Ignores those of queues and tokens, which always take locks. */
+  public void request(String table) {
+    if (Schema.keepsTombstones(table)) {
       requested.add(table);
     }
-    return ready;
   }
 
   /**

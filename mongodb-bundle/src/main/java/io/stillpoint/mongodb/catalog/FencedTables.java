@@ -176,7 +176,7 @@ public final class FencedTables {
       TableRecord record,
       @Nullable String near,
       List<BsonDocument> statements) {
-    if (!transaction.markFenced(record.table().at())) {
+    if (!transaction.noteFencePassed(record.table().at())) {
       // The stripe that it holds keeps the revision, and a second one could only cause a conflict.
       if (!statements.isEmpty()) {
         transaction.update(record.collection(), statements);

@@ -142,8 +142,8 @@ public final class DatabaseMonitor {
   }
 
   /**
-   * Returns the catalog update that goes with such a table's creation. Until the first one, an
-   * older bundle can still open the database.
+   * Returns the catalog update that goes with creating a table whose outbox is spread over the
+   * shards. Until the first one, an older bundle can still open the database.
    */
   public static BsonDocument raiseLayoutForSpreadOutbox() {
     return raiseLayout(SPREAD_OUTBOX_LAYOUT_VERSION);

@@ -56,7 +56,7 @@ public final class ShardKey {
     return spreadsOutbox(collection) && id.startsWith(OUTBOX);
   }
 
-  /** Returns the field's value for a document that is placed by its ID, or with that document. */
+  /** Returns the field's value for an ID. An outbox entry takes that of its owner's ID. */
   public static BsonInt32 valueFor(String id) {
     return new BsonInt32(of(id));
   }

@@ -37,7 +37,7 @@ public final class Transaction implements DocumentReader, AutoCloseable {
   private final Deadline deadline;
   private final long number;
   private final List<Call<?>> calls = new ArrayList<>();
-  private final Set<TableRevision> fenced = new HashSet<>();
+  private final Set<TableRevision> passedFences = new HashSet<>();
   private boolean open;
   private int commitAttempts;
 
@@ -67,9 +67,9 @@ public final class Transaction implements DocumentReader, AutoCloseable {
     return !call.hasFailed() && calls.add(call);
   }
 
-  /** Records that the transaction passes a table's fence. Returns false if it has done so. */
-  public boolean markFenced(TableRevision table) {
-    return fenced.add(table);
+  /** Records that the transaction passes a table's fence. Returns true the first time. */
+  public boolean noteFencePassed(TableRevision table) {
+    return passedFences.add(table);
   }
 
   @Override

@@ -29,7 +29,7 @@ final class ContendedEntries {
   private static final int MAX_REMEMBERED = 1_000;
 
   /** Keeps the writes of contended entries within one command. */
-  private static final int MAX_CLAIMED = 100;
+  private static final int MAX_TOUCHED = 100;
 
   private final Database database;
   private final FencedTables tables;
@@ -42,9 +42,9 @@ final class ContendedEntries {
     this.tables = tables;
   }
 
-  /** Returns the claim for all attempts at one transaction. */
-  Claim claimFor(List<TableRevision> revisions, List<Change> changes) {
-    return new Claim(revisions, changes);
+  /** Returns the tracker for all attempts at one transaction. */
+  Tracker track(List<TableRevision> revisions, List<Change> changes) {
+    return new Tracker(revisions, changes);
   }
 
   private boolean isContended(ReadKey key) {
@@ -60,7 +60,7 @@ final class ContendedEntries {
   }
 
   /** Follows the entries of one transaction through its attempts. Not thread-safe. */
-  final class Claim {
+  final class Tracker {
     private final List<TableRevision> revisions;
 
     /** Omits derived entries, whose writers contend for the owners as well. */
@@ -69,7 +69,7 @@ final class ContendedEntries {
     private final Map<ReadKey, BsonDocument> seen = new HashMap<>();
     private boolean restarted;
 
-    private Claim(List<TableRevision> revisions, List<Change> changes) {
+    private Tracker(List<TableRevision> revisions, List<Change> changes) {
       this.revisions = revisions;
       keys =
           changes.stream()
@@ -79,7 +79,7 @@ final class ContendedEntries {
     }
 
     /** Keeps other writers from the contended entries. Call this first in each attempt. */
-    void make(Transaction transaction, Deadline deadline) {
+    void writeContended(Transaction transaction, Deadline deadline) {
       if (restarted) {
         revisions.forEach(table -> compare(table, deadline));
       }
@@ -88,7 +88,7 @@ final class ContendedEntries {
         List<BsonDocument> touches =
             keysOf(table).stream()
                 .filter(ContendedEntries.this::isContended)
-                .limit(MAX_CLAIMED)
+                .limit(MAX_TOUCHED)
                 .map(key -> EntryDocuments.touch(id(key)))
                 .toList();
         if (!touches.isEmpty()) {
@@ -97,6 +97,7 @@ final class ContendedEntries {
       }
     }
 
+    /** Remembers the entries that have changed since the previous comparison. */
     private void compare(TableRevision table, Deadline deadline) {
       String collection = tables.resolve(table, deadline).collection();
       List<ReadKey> ofTable = keysOf(table);

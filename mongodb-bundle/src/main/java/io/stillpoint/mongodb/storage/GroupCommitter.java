@@ -121,7 +121,7 @@ final class GroupCommitter {
   private void execute(List<Commit> group) {
     Deadline deadline = GroupedRequest.latestDeadline(group);
     List<Change> changes = changes(group);
-    ContendedEntries.Claim claim = contended.claimFor(group.get(0).batch().tables(), changes);
+    ContendedEntries.Tracker tracker = contended.track(group.get(0).batch().tables(), changes);
     try {
       Map<Call<CommitOutcome>, CommitOutcome> outcomes =
           keyQueues.runInOrder(
@@ -129,7 +129,7 @@ final class GroupCommitter {
               deadline,
               () ->
                   database.transact(
-                      deadline, transaction -> apply(transaction, group, claim, deadline)));
+                      deadline, transaction -> apply(transaction, group, tracker, deadline)));
       if (!outcomes.isEmpty()) {
         transactions.increment();
         batches.add(outcomes.size());
@@ -144,13 +144,13 @@ final class GroupCommitter {
   private Map<Call<CommitOutcome>, CommitOutcome> apply(
       Transaction transaction,
       List<Commit> group,
-      ContendedEntries.Claim claim,
+      ContendedEntries.Tracker tracker,
       Deadline deadline) {
     List<Commit> live = group.stream().filter(commit -> transaction.enlist(commit.call())).toList();
     if (live.isEmpty()) {
       return Map.of();
     }
-    claim.make(transaction, deadline);
+    tracker.writeContended(transaction, deadline);
     if (spansShards(live.get(0).groupKey()) && live.size() >= BUSY_GROUP_SIZE) {
       chooseCoordinator(transaction, live.get(0).batch(), deadline);
     }

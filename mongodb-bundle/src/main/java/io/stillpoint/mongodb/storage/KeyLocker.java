@@ -70,7 +70,7 @@ final class KeyLocker {
     private final List<Change> checks;
     private final Limits limits;
     private final Deadline expiry;
-    private final ContendedEntries.Claim claim;
+    private final ContendedEntries.Tracker tracker;
 
     /** Completes with the entries once they are locked. */
     private final Call<List<@Nullable Entry>> grant;
@@ -93,7 +93,7 @@ final class KeyLocker {
               .map(key -> Change.check(key.table(), key.space(), key.key(), Expectation.any()))
               .map(Change::wantingOld)
               .toList();
-      claim = contended.claimFor(revisions, checks);
+      tracker = contended.track(revisions, checks);
       grant = database.calls().register(expiry);
       outcome =
           database.calls().register(new Deadline(expiry.nanoTime() + CONFIRMATION_TIME.toNanos()));
@@ -118,7 +118,7 @@ final class KeyLocker {
     }
 
     private CommitOutcome attempt(Transaction transaction) {
-      claim.make(transaction, expiry);
+      tracker.writeContended(transaction, expiry);
       if (!granted) {
         WriteSets locked = new WriteSets(transaction, tables, revisions, checks, expiry);
         List<@Nullable Entry> entries = checks.stream().map(locked::current).toList();

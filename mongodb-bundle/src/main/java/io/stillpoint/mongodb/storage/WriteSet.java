@@ -86,8 +86,13 @@ final class WriteSet {
     Set<String> guarded = new HashSet<>();
     Set<String> ordinary = new HashSet<>();
     for (Change check : checks) {
-      (needed.contains(ownerId(check)) ? guarded : ordinary).add(ids.get(check));
+      if (needed.contains(ownerId(check))) {
+        guarded.add(ids.get(check));
+      } else {
+        ordinary.add(ids.get(check));
+      }
     }
+    // The owner guards only absence. An entry that exists is read in the transaction after all.
     ordinary.addAll(transaction.readerOutside().findByIds(record.collection(), guarded).keySet());
     stored.putAll(transaction.findByIds(record.collection(), ordinary));
     needed.addAll(ordinary);

@@ -87,6 +87,7 @@ public final class Database implements AutoCloseable {
    *
    * @param mark the record, outside the database, of the highest epoch issued. If it is null,
    *     tokens issued before a restore may remain valid.
+   * @param primary the record, outside the database, by which a former primary is refused
    * @throws DatabaseException if the database is unreachable or unusable
    */
   public static Database open(

@@ -47,17 +47,19 @@ final class PrimaryFinder {
   private enum Evidence {
     /** It has a synchronous standby, other servers use it, or it has no data yet. */
     SUFFICIENT,
-    /** Nothing does. A failover is no more likely than the outage of a standby. */
+    /** There is none. A failover is no more likely than the outage of a standby. */
     NONE,
     /** It has lost its synchronous standby, as a former primary has, and can commit nothing. */
     CONTRARY
   }
 
-  private sealed interface Probe {}
+  /** The result of asking one host. */
+  private sealed interface Result {}
 
-  private record Answer(Host host, DatabaseIdentity identity, Evidence evidence) implements Probe {}
+  private record Answer(Host host, DatabaseIdentity identity, Evidence evidence)
+      implements Result {}
 
-  private record Silence(Host host, SQLException cause) implements Probe {}
+  private record Silence(Host host, SQLException cause) implements Result {}
 
   private final String instance;
   private final Address address;
@@ -67,7 +69,7 @@ final class PrimaryFinder {
   /** Null until the first search, and always if there is only one host. */
   private volatile @Nullable Answer primary;
 
-  private List<CompletableFuture<Probe>> watching = List.of();
+  private List<CompletableFuture<Result>> watching = List.of();
   private Deadline nextWatch = Deadline.after(WATCH_INTERVAL);
 
   PrimaryFinder(String instance, Address address, PrimaryMark mark, Connector connector) {
@@ -96,12 +98,12 @@ final class PrimaryFinder {
     }
     List<Answer> answers = new ArrayList<>();
     List<Silence> silent = new ArrayList<>();
-    for (CompletableFuture<Probe> running : probe(address.hosts())) {
-      Probe probe = Stages.await(running);
-      if (probe instanceof Answer answer) {
+    for (CompletableFuture<Result> running : askAll(address.hosts())) {
+      Result result = Stages.await(running);
+      if (result instanceof Answer answer) {
         answers.add(answer);
       } else {
-        silent.add((Silence) probe);
+        silent.add((Silence) result);
       }
     }
     primary = choose(answers, silent);
@@ -133,7 +135,7 @@ final class PrimaryFinder {
     if (found == null) {
       return false;
     }
-    for (CompletableFuture<Probe> running : watching) {
+    for (CompletableFuture<Result> running : watching) {
       if (running.getNow(null) instanceof Answer other
           && other.identity().system().equals(found.identity().system())
           && other.identity().timeline() > found.identity().timeline()) {
@@ -142,14 +144,20 @@ final class PrimaryFinder {
       }
     }
     if (nextWatch.hasPassed() && watching.stream().allMatch(CompletableFuture::isDone)) {
-      watching = probe(address.hosts().stream().filter(h -> !h.equals(found.host())).toList());
+      watching = askAll(address.hosts().stream().filter(h -> !h.equals(found.host())).toList());
       nextWatch = Deadline.after(WATCH_INTERVAL);
     }
     return false;
   }
 
+  /**
+   * Returns the primary on the latest timeline, and advances the mark.
+   *
+   * @throws NoPrimaryException if there is none, or it may be a former primary
+   */
   private Answer choose(List<Answer> answers, List<Silence> silent) throws SQLException {
     Optional<Timeline> marked = mark.read();
+    // The hosts with the system identifier that this server has used before.
     List<Answer> known =
         answers.stream()
             .filter(a -> marked.filter(m -> m.system().equals(a.identity().system())).isPresent())
@@ -233,7 +241,7 @@ final class PrimaryFinder {
                 latest.host(), finding, silent.get(0).host(), silent.get(0).cause().getMessage()));
   }
 
-  private List<CompletableFuture<Probe>> probe(List<Host> hosts) {
+  private List<CompletableFuture<Result>> askAll(List<Host> hosts) {
     String thread = "stillpoint-postgres-probe-" + instance;
     return hosts.stream()
         .map(
@@ -242,7 +250,7 @@ final class PrimaryFinder {
         .toList();
   }
 
-  private Probe ask(Host host) {
+  private Result ask(Host host) {
     try (Connection connection = connector.connect(host)) {
       return new Answer(host, DatabaseIdentity.of(connection, address), readEvidence(connection));
     } catch (SQLException e) {
