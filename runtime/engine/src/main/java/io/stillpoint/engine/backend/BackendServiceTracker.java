@@ -20,6 +20,9 @@ import org.osgi.service.component.annotations.Reference;
  * Forwards backend services from the OSGi service registry to {@link BackendServices} and {@link
  * SnapshotDirectory}. Declarative Services finds the {@code updated} and {@code unbind} methods by
  * name.
+ *
+ * <p>Existing services are bound in the alphabetical order of the references. Coordination stores
+ * must come before storage, which otherwise gets a generic store.
  */
 @Component(service = {})
 public final class BackendServiceTracker {
