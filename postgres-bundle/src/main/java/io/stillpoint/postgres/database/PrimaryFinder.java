@@ -38,7 +38,9 @@ final class PrimaryFinder {
   private static final String SELECT_EVIDENCE =
       "SELECT current_setting('synchronous_standby_names') <> ''"
           + " AND current_setting('synchronous_commit') <> 'local',"
-          + " EXISTS (SELECT FROM pg_stat_replication),"
+          // By name, because only privileged roles can see sync_state.
+          + " EXISTS (SELECT FROM pg_stat_replication WHERE ARRAY[lower(application_name), '*'] &&"
+          + " regexp_split_to_array(lower(current_setting('synchronous_standby_names')), '[ ,()\"]+')),"
           + " to_regclass('%s.migrations') IS NULL, EXISTS (SELECT"
           + MembershipLock.FROM_LOCKS
           + ")";

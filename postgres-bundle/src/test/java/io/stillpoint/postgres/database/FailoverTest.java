@@ -165,6 +165,24 @@ class FailoverTest {
         "[PG-11/unseen]", "lacks its synchronous standby", "server", first.port(), second.port());
   }
 
+  /** A former primary can keep an asynchronous replica, or an archiver of its WAL. */
+  @Test
+  @Tag("slow")
+  void takesNoOtherReplicaForSynchronousStandby() throws Exception {
+    openBoth("server").close();
+    first.configure("synchronous_standby_names", "FIRST 1 (promoted, \"Other\")");
+
+    assertRefused(
+        "[PG-11/asynchronous]",
+        "lacks its synchronous standby",
+        "server",
+        first.port(),
+        Ports.free());
+
+    first.configure("synchronous_standby_names", "ANY 1 (promoted, \"WalReceiver\")");
+    open("server", first.port(), Ports.free()).close();
+  }
+
   @Test
   @Tag("slow")
   void newServerJoinsOthersWhileHostHangs() throws Exception {
