@@ -52,6 +52,8 @@ final class Membership {
   /** The highest number that this server has seen, even if it could not write the mark. */
   private long highest;
 
+  private boolean markFailing;
+
   private volatile boolean joined;
   private volatile boolean everJoined;
 
@@ -138,9 +140,12 @@ final class Membership {
     highest = table.transact(deadline, transaction -> beat(transaction, deadline));
     try {
       writeMark(highest);
+      markFailing = false;
     } catch (TransientException e) {
-      // This only delays the point from which a restarted server notices a restore.
-      LOG.debug("{}", e.getMessage());
+      if (!markFailing) {
+        LOG.warn("After a restart, this server could overlook a restore. {}", e.getMessage());
+      }
+      markFailing = true;
     }
   }
 
