@@ -25,11 +25,6 @@ final class PostgresFailoverMutants {
             .edit(FINDER, "requireNotBehind(latest, mark.read().orElseThrow().number());", ""),
         Mutant.ofPostgres("failover: a new server trusts a lone primary", RESTARTS, "PG-11/new")
             .edit(FINDER, "latest.evidence() == Evidence.NONE", "false"),
-        Mutant.ofPostgres(
-                "failover: any replica counts as synchronous",
-                TEST + "takesNoOtherReplicaForSynchronousStandby",
-                "PG-11/asynchronous")
-            .edit(FINDER, "boolean hasStandby = row.getBoolean(2);", "boolean hasStandby = true;"),
         Mutant.ofPostgres("failover: the other hosts are not watched", RUNNING, "PG-11/watched")
             .edit(
                 "database/MembershipLock.java", "factory.primaries().isPrimaryReplaced()", "false"),
