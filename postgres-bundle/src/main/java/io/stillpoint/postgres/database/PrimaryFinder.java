@@ -180,7 +180,10 @@ final class PrimaryFinder {
       throw unconfirmed(latest, "has another system identifier than before", silent);
     }
     if (!silent.isEmpty() && latest.evidence() == Evidence.CONTRARY) {
-      throw unconfirmed(latest, "lacks its synchronous standby", silent);
+      throw unconfirmed(
+          latest,
+          "lacks its synchronous standby; if it is the current primary, give it one or clear its synchronous_standby_names",
+          silent);
     }
     if (!silent.isEmpty() && latest.evidence() == Evidence.NONE && known.isEmpty()) {
       throw unconfirmed(latest, "is new to this server and not in use by others", silent);
@@ -238,7 +241,7 @@ final class PrimaryFinder {
     return new NoPrimaryException(
         address,
         ("may have another primary than %s, which %s. There is no answer from %s (%s): start that"
-                + " host, or remove it from the instance's settings if it was never promoted")
+                + " host or, if it has no later data, remove it from the instance's settings")
             .formatted(
                 latest.host(), finding, silent.get(0).host(), silent.get(0).cause().getMessage()));
   }
