@@ -162,7 +162,7 @@ public final class Catalog {
           }
           if (!Fence.advance(transaction, old, changed.table().revision())
               && !changed.isDeleting()) {
-            throw new TransientException(Fence.describeMismatch(old));
+            throw Fence.mismatch(old);
           }
           return changed;
         });

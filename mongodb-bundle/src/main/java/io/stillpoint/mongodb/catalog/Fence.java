@@ -2,6 +2,8 @@ package io.stillpoint.mongodb.catalog;
 
 import static io.stillpoint.mongodb.database.Documents.document;
 
+import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
@@ -84,13 +86,15 @@ public final class Fence {
     return matches(reader.findById(record.collection(), READ_ID).orElse(null), record);
   }
 
-  /** Describes a fence that contradicts the catalog. */
-  public static String describeMismatch(TableRecord record) {
-    return "MongoDB collection "
-        + record.collection()
-        + " of table "
-        + record.table().name()
-        + " is missing or does not match the catalog. Restore the whole database, or delete the table.";
+  /** Returns the error for a fence that contradicts the catalog. Its cause marks it as damage. */
+  public static TransientException mismatch(TableRecord record) {
+    String message =
+        "MongoDB collection "
+            + record.collection()
+            + " of table "
+            + record.table().name()
+            + " is missing or does not match the catalog. Restore the whole database, or delete the table.";
+    return new TransientException(message, new InternalException(message));
   }
 
   /** Returns a writer's update statement. It matches one document if the writer may proceed. */

@@ -1,7 +1,6 @@
 package io.stillpoint.mongodb.catalog;
 
 import com.mongodb.MongoException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -131,7 +130,7 @@ public final class FencedTables {
                 throw new StaleTableException(stale);
               }
               if (!Fence.holds(view, record)) {
-                throw new TransientException(Fence.describeMismatch(record));
+                throw Fence.mismatch(record);
               }
               return record;
             });

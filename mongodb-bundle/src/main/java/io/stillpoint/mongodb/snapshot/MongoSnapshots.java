@@ -5,7 +5,6 @@ import static io.stillpoint.mongodb.database.Documents.document;
 import com.mongodb.MongoException;
 import io.stillpoint.api.error.TableInUseException;
 import io.stillpoint.api.error.TableNotFoundException;
-import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
@@ -97,7 +96,7 @@ public final class MongoSnapshots implements SnapshotEngine {
         throw new TableInUseException("Table " + name + " is DELETING.");
       }
       if (!Fence.holds(view, record)) {
-        throw new TransientException(Fence.describeMismatch(record));
+        throw Fence.mismatch(record);
       }
       return new Definition(record, view.fixedTime());
     } catch (MongoException e) {

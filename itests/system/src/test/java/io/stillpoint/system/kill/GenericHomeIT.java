@@ -44,7 +44,7 @@ class GenericHomeIT {
       growAndLose(
           "mongo",
           MongoServers.config(MongoTestServer.uri(), name, "mongo"),
-          "of table metadata is missing",
+          "holds the metadata store is damaged",
           () -> {
             for (String collection : database.listCollectionNames()) {
               if (collection.startsWith("t_")) {

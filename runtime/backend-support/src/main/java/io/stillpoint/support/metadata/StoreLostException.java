@@ -14,7 +14,7 @@ public final class StoreLostException extends Exception {
     super(null, null, false, false);
   }
 
-  /** Returns the error for a table that "is missing" or "has been emptied". */
+  /** Returns the error for a table that "is missing", "is damaged" or "has been emptied". */
   static TransientException error(String finding) {
     return new TransientException(
         ("The hidden table that holds the metadata store %s. It had the table names, access keys"

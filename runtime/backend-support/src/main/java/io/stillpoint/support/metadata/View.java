@@ -1,6 +1,7 @@
 package io.stillpoint.support.metadata;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TableInUseException;
@@ -186,6 +187,8 @@ record View(StorageEngine storage, TableRevision table, Header header)
       return call.get();
     } catch (StaleRevisionException | TableNotFoundException | TableInUseException e) {
       throw new Conflict();
+    } catch (TransientException e) {
+      throw e.getCause() instanceof InternalException ? StoreLostException.error("is damaged") : e;
     }
   }
 }

@@ -32,6 +32,10 @@ public record HomeMover(
   private static final List<String> BOOKKEEPING =
       List.of(STORE, ServerRegistry.COLLECTION, Timelines.COLLECTION, "demand");
 
+  private static final String OTHER_SERVERS =
+      "Other servers use '%s'. Stop them for the move; server:list shows them. One that has"
+          + " crashed can count for 20 seconds more.";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 
@@ -76,10 +80,7 @@ public record HomeMover(
     long revision = from.keyValues().create(STORE, MoveMarker.KEY, leaving, deadline).revision();
     onStep.accept(Step.MARKED);
     // After marking: a server that opens the store later sees the marker, and aborts the move.
-    require(
-        !from.hasOtherServers(deadline),
-        "Other servers use '%s'. Stop them for the move; server:list shows them.",
-        registry.home());
+    require(!from.hasOtherServers(deadline), OTHER_SERVERS, registry.home());
     Contents contents = facet(from, registry.home()).export(deadline);
     String oldId = registry.identities().assignStoreId(from, deadline);
     facet(to, target).replace(asIncoming(contents, oldId, id), deadline);
@@ -114,10 +115,7 @@ public record HomeMover(
   /** Accepts an empty store, and one that an earlier move has left behind. */
   private static void requireUnused(CoordinationStore store, String instance) {
     Deadline deadline = Deadline.after(TIMEOUT);
-    require(
-        !store.hasOtherServers(deadline),
-        "Other servers use '%s'. Stop them for the move; server:list shows them.",
-        instance);
+    require(!store.hasOtherServers(deadline), OTHER_SERVERS, instance);
     require(
         MoveMarker.read(store, deadline)
                 .filter(marker -> marker.state() != State.LEAVING)

@@ -11,6 +11,9 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.catalog.HomeMover.Step;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.config.IdentityFile;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,6 +130,40 @@ class GenericHomeTest {
       String reason =
           await("a rejection", () -> refusing.backends.admission().rejection(HOME).orElse(null));
       assertTrue(reason.contains("holds the metadata store is missing"), reason);
+    }
+  }
+
+  /** Follows "A lost metadata table" in the guide to restores. */
+  @Test
+  void adoptsTablesOfOnlyInstanceAfterLossOfItsStore() throws IOException {
+    Path data = folder.resolve("a");
+    SwapServer server = start("a", HOME).awaitServing();
+    server.create("Music");
+    server.put("Music", 1, "kept");
+    server.swap("Music", HOME);
+    server.awaitState("Music", "CUT_OVER");
+    server.finish("Music");
+    String item = server.get("Music", 1);
+    stop(server);
+    deleteMetadataTable();
+
+    // As if the old home had been the only instance.
+    for (String other : List.of("local", "left")) {
+      Files.delete(IdentityFile.path(data, other));
+    }
+    Path identity = IdentityFile.path(data, HOME);
+    Files.writeString(identity, Files.readString(identity).replaceFirst("(?m)^store=.*", "store="));
+    try (TestBackend empty = TestBackend.inMemory();
+        SwapServer next =
+            new SwapServer(
+                Map.of("new", empty, HOME, instances.get(HOME)),
+                (table, step) -> {},
+                Duration.ofHours(1),
+                "new",
+                data)) {
+      next.awaitServing().recovery.use(SwapServer.ACCOUNT, "Music", HOME, false, false);
+
+      assertEquals(item, next.get("Music", 1));
     }
   }
 
