@@ -38,6 +38,12 @@ public final class ExpiryJobs implements JobKind, AutoCloseable {
 
   private static final Duration RESTART_DELAY = Duration.ofMinutes(10);
 
+  /**
+   * Each renewal of a lease blocks a thread for one commit. If the renewals fall behind, the runner
+   * keeps claiming its own expired jobs, and never reaches the later ones.
+   */
+  private static final int RUNNER_THREADS = 8;
+
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final EngineClock clock;
@@ -69,7 +75,8 @@ public final class ExpiryJobs implements JobKind, AutoCloseable {
     this.scheduler = new InstanceScheduler(clock, "ttl");
     this.access = new TableAccess(backends, tables, workers);
     this.writer = new ItemWriter(access, new WriteCommitter(access.workers()));
-    this.runner = new JobRunner(monitor, this, new Scheduler(clock, "ttl", 2), lease);
+    this.runner =
+        new JobRunner(monitor, this, Scheduler.elastic(clock, "ttl", RUNNER_THREADS), lease);
   }
 
   /** Submits a table's job unless it is already queued or running. Does not block. */
