@@ -314,6 +314,21 @@ class GenericStoreTest {
   }
 
   @Test
+  void countsServerOnCopyOfItsDataFolder() {
+    Member copied = new Member("a", null, true, QUICK_BEATS);
+    GenericStore original = server("a", QUICK_BEATS);
+    GenericStore copy = new GenericStore(storage, () -> copied);
+    stores.add(copy);
+    original.epoch(deadline());
+    copy.epoch(deadline());
+    assertTrue(eventually(() -> original.hasOtherServers(deadline())), "[COORD-12/same-id]");
+    assertTrue(eventually(() -> copy.hasOtherServers(deadline())), "[COORD-12/same-id]");
+
+    copy.stop();
+    assertTrue(eventually(() -> !original.hasOtherServers(deadline())));
+  }
+
+  @Test
   void forgetsServerThatLeavesOrFallsSilent() {
     GenericStore patient = server("patient");
     GenericStore leaving = server("leaving");

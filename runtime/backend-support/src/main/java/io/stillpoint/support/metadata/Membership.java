@@ -54,6 +54,12 @@ final class Membership {
 
   private boolean markFailing;
 
+  /** The number of this server's latest heartbeat, even if its commit has failed. */
+  private long latestAttempt;
+
+  /** Passes once no other server has written heartbeats under this one's ID for a while. */
+  private volatile Deadline duplicateGone = Deadline.after(Duration.ZERO);
+
   private volatile boolean joined;
   private volatile boolean everJoined;
 
@@ -158,10 +164,25 @@ final class Membership {
       advanceEpoch(deadline);
       throw new Conflict();
     }
+    if (joined && roster.servers().getOrDefault(member.get().id(), 0L) > latestAttempt) {
+      noteDuplicate();
+    }
+    latestAttempt = stored + 1;
     Map<String, Long> servers = liveOthers(roster);
     servers.put(member.get().id(), stored + 1);
     new Roster(stored + 1, servers).write(transaction);
     return stored + 1;
+  }
+
+  /** A server on a copy of this one's data folder shares its place in the roster. */
+  private void noteDuplicate() {
+    if (duplicateGone.hasPassed()) {
+      LOG.warn(
+          "Another server has this server's ID, {}. Stop one, and give it a new data folder with"
+              + " copies of only etc/ and keys/.",
+          member.get().id());
+    }
+    duplicateGone = Deadline.after(member.get().maxSilence());
   }
 
   private View advanceEpoch(Deadline deadline) {
@@ -191,7 +212,8 @@ final class Membership {
   }
 
   boolean hasOtherServers(Deadline deadline) {
-    return !liveOthers(table.transact(deadline, Roster::read)).isEmpty();
+    return !liveOthers(table.transact(deadline, Roster::read)).isEmpty()
+        || !duplicateGone.hasPassed();
   }
 
   /** Returns a mutable copy of the roster's other servers, without those that have gone silent. */
