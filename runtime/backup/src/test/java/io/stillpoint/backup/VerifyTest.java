@@ -36,7 +36,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -163,14 +164,18 @@ class VerifyTest extends VerifyFixture {
   void holdsSlotKeepsRateAndResumesAfterRestart() {
     plant(INDEX, 0, derived(INDEX, 0).key(), null);
     String id = admin().start(ACCOUNT, TABLE, false, false, 2);
-    AtomicReference<Long> items = new AtomicReference<>(0L);
+    LongSupplier items =
+        () -> server.service.jobs().find(id).orElseThrow().status().activity().items();
+    AtomicLong previous = new AtomicLong();
     // The count starts again with the second pass, which is the one that can be resumed.
     server.engine.clock.advanceUntil(
         "the second pass has begun",
         () -> {
-          long done = server.service.jobs().find(id).orElseThrow().status().activity().items();
-          return done < items.getAndSet(done);
+          long done = items.getAsLong();
+          return done < previous.getAndSet(done);
         });
+    // A pass that has read nothing yet rightly resumes at the start.
+    server.engine.clock.advanceUntil("it has read an item", () -> items.getAsLong() > 0);
     assertEquals(List.of("verification of Far"), server.engine.backends.budget().holders("far"));
     assertTrue(
         server
