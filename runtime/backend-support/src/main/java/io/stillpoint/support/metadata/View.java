@@ -188,7 +188,13 @@ record View(StorageEngine storage, TableRevision table, Header header)
     } catch (StaleRevisionException | TableNotFoundException | TableInUseException e) {
       throw new Conflict();
     } catch (TransientException e) {
-      throw e.getCause() instanceof InternalException ? StoreLostException.error("is damaged") : e;
+      throw reportsDamage(e) ? StoreLostException.error("is damaged") : e;
     }
+  }
+
+  /** Follows the causes to their root, because the engine wraps a backend's exceptions. */
+  private static boolean reportsDamage(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure instanceof InternalException : reportsDamage(cause);
   }
 }
