@@ -115,9 +115,19 @@ public final class InstanceIdentities {
     cluster = new ClusterIdentity(backends, home, previous);
   }
 
-  /** Decides on an instance that awaits admission. Unless it is rejected, this can be repeated. */
+  /**
+   * Decides on an instance that awaits admission. Unless it is rejected, this can be repeated, but
+   * not concurrently for one instance.
+   */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
     InstanceProperties instance = lease.properties();
+    if (folder != null
+        && unreadable.isEmpty()
+        && !homeVerified
+        && !registry.isHome(instance.name())) {
+      // Only a verified home tells whether this instance's store has succeeded it.
+      throw unverified(registry.home());
+    }
     if (folder != null && !locateStore(lease, deadline)) {
       return;
     }

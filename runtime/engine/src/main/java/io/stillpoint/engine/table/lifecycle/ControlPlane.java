@@ -22,6 +22,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,8 +81,8 @@ public final class ControlPlane implements AutoCloseable {
   private final ReconcilerStats stats = new ReconcilerStats();
   private final AtomicBoolean passRequested = new AtomicBoolean();
 
-  /** The instances for which {@link #admit} is queued. */
-  private final Set<String> admitting = ConcurrentHashMap.newKeySet();
+  /** Counts the requests for each instance whose admission is queued or running. */
+  private final Map<String, Integer> admissionRequests = new ConcurrentHashMap<>();
 
   /** The serving instances for which {@link #scanTables} was queued since the last full pass. */
   private final Set<String> scanned = ConcurrentHashMap.newKeySet();
@@ -249,8 +250,8 @@ public final class ControlPlane implements AutoCloseable {
       String name = instance.name();
       if (!instance.isServing()) {
         scanned.remove(name);
-        if (!instance.admitted() && admitting.add(name)) {
-          workers.schedule(() -> admit(name), Duration.ZERO);
+        if (!instance.admitted() && admissionRequests.merge(name, 1, Integer::sum) == 1) {
+          workers.schedule(() -> serveAdmissionRequests(name), Duration.ZERO);
         }
       } else if (scanned.add(name)) {
         workers.schedule(() -> scanTables(name), Duration.ZERO);
@@ -259,9 +260,24 @@ public final class ControlPlane implements AutoCloseable {
     resumeIntents();
   }
 
+  /**
+   * Makes one attempt at a time. A second one could end after the metadata store was found on
+   * another instance, and record this one as the home again.
+   */
+  private void serveAdmissionRequests(String instance) {
+    Integer served = admissionRequests.get(instance);
+    try {
+      admit(instance);
+    } finally {
+      boolean requestedMeanwhile = !admissionRequests.remove(instance, served);
+      if (requestedMeanwhile) {
+        workers.schedule(() -> serveAdmissionRequests(instance), Duration.ZERO);
+      }
+    }
+  }
+
   /** Admits an instance if its database is the expected one, and otherwise tries again soon. */
   private void admit(String instance) {
-    admitting.remove(instance);
     try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
       if (lease == null) {
         return;
