@@ -36,7 +36,7 @@ final class ClaimedJob implements Runnable {
   /** False if the next run must save, to store new progress or to renew the lease. */
   private boolean saved = true;
 
-  /** Passes when a third of the lease has elapsed since the claim or the last save. */
+  /** Passes when the lease is due for renewal. */
   private Countdown renewal;
 
   /** How long the job yields to requests after the next save. */
@@ -61,7 +61,7 @@ final class ClaimedJob implements Runnable {
     this.runner = runner;
     this.claim = claim;
     this.handler = handler;
-    this.renewal = runner.clock().after(runner.lease().dividedBy(3));
+    this.renewal = runner.nextRenewal();
     this.progress = JobProgress.of(claim.job()).claimedAt(runner.clock().instant());
     this.countedUntil = runner.clock().nanoTime();
     this.result = claim.job().cancelled() ? CANCELED_RESULT : null;
@@ -163,7 +163,7 @@ final class ClaimedJob implements Runnable {
     runner.onAdvanced(id());
   }
 
-  /** Makes the next run a save if a third of the lease has elapsed. Returns {@code delay}. */
+  /** Makes the next run a save if the renewal is due. Returns {@code delay}. */
   private Duration renewLeaseIfDue(Duration delay) {
     saved = !renewal.hasPassed();
     return delay;
@@ -186,7 +186,7 @@ final class ClaimedJob implements Runnable {
       return null;
     }
     saved = true;
-    renewal = runner.clock().after(runner.lease().dividedBy(3));
+    renewal = runner.nextRenewal();
     if (ownership == ClaimStatus.CANCELLED) {
       result = CANCELED_RESULT;
     }

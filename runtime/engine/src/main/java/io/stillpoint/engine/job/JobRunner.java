@@ -61,6 +61,9 @@ public final class JobRunner implements AutoCloseable {
   /** Maximum number of unfinished jobs, oldest first, that a search by name examines. */
   private static final int MAX_UNFINISHED_SCAN = 1000;
 
+  /** A server's leases grow by their basic length for each so many jobs that it holds. */
+  static final int JOBS_PER_LEASE_LENGTH = 250;
+
   private final JobMonitor monitor;
   private final NameRegistry registry;
   private final JobKind kind;
@@ -86,7 +89,8 @@ public final class JobRunner implements AutoCloseable {
    *
    * @param monitor reports the jobs, and provides the metadata store that holds the queue
    * @param scheduler runs the steps; {@link #close} closes it
-   * @param lease how long an unresponsive server keeps a job; must exceed the longest step
+   * @param lease how long an unresponsive server keeps a job if it holds few; must exceed the
+   *     longest step
    */
   public JobRunner(JobMonitor monitor, JobKind kind, Scheduler scheduler, Duration lease) {
     this.monitor = monitor;
@@ -203,7 +207,7 @@ public final class JobRunner implements AutoCloseable {
       while (hasCapacity()) {
         Optional<Claim> claim;
         try (Lease<CoordinationStore> store = registry.lease()) {
-          claim = store.service().jobs().claim(kind.queue(), owner, lease, defaultDeadline());
+          claim = store.service().jobs().claim(kind.queue(), owner, lease(), defaultDeadline());
         }
         if (claim.isEmpty()) {
           return;
@@ -309,8 +313,18 @@ public final class JobRunner implements AutoCloseable {
     return registry.clock();
   }
 
+  /**
+   * Returns the length of a new lease. A round of renewals takes longer with each job. If it
+   * outlasted the leases, the runner would keep claiming its own oldest jobs, and never reach the
+   * others.
+   */
   Duration lease() {
-    return lease;
+    return lease.multipliedBy(1 + claimed.size() / JOBS_PER_LEASE_LENGTH);
+  }
+
+  /** Starts the time until a job saves again, to renew its lease and show its progress. */
+  Countdown nextRenewal() {
+    return clock().after(lease.dividedBy(3));
   }
 
   static Deadline defaultDeadline() {

@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,18 @@ class JobRunnerTest {
   }
 
   private JobRunner runner(BackendDirectory directory, Duration lease, IntConsumer step) {
+    return runnerOf(
+        directory,
+        lease,
+        job -> {
+          String from = job.progress().utf8();
+          return new CountingHandler(
+              new AtomicInteger(from.isEmpty() ? 0 : Integer.parseInt(from)), step);
+        });
+  }
+
+  private JobRunner runnerOf(
+      BackendDirectory directory, Duration lease, Function<Job, JobHandler> handlers) {
     Scheduler scheduler = new Scheduler(clock, "counting", 2);
     schedulers.add(scheduler);
     JobKind kind =
@@ -110,10 +123,8 @@ class JobRunnerTest {
           }
 
           @Override
-          public CountingHandler resume(Job job) {
-            String from = job.progress().utf8();
-            return new CountingHandler(
-                new AtomicInteger(from.isEmpty() ? 0 : Integer.parseInt(from)), step);
+          public JobHandler resume(Job job) {
+            return handlers.apply(job);
           }
         };
     JobMonitor monitor = new JobMonitor(NameRegistry.on(directory, () -> "local"));
@@ -129,6 +140,18 @@ class JobRunnerTest {
   private boolean isDone(String id) {
     Job job = job(id);
     return job != null && job.state() == Job.State.DONE;
+  }
+
+  @Test
+  void takesLongerLeasesWhileItHoldsManyJobs() {
+    Duration basic = Duration.ofHours(1);
+    JobRunner runner =
+        runnerOf(backends, basic, job -> () -> new JobHandler.Step.Blocked(Bytes.EMPTY, basic));
+    assertEquals(basic, runner.lease());
+    for (int job = 0; job < JobRunner.JOBS_PER_LEASE_LENGTH; job++) {
+      runner.submit("endless" + job, Bytes.EMPTY);
+    }
+    await("the lease has doubled", () -> runner.lease().equals(basic.multipliedBy(2)));
   }
 
   @Test

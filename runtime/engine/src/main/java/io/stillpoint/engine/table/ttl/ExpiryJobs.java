@@ -38,10 +38,7 @@ public final class ExpiryJobs implements JobKind, AutoCloseable {
 
   private static final Duration RESTART_DELAY = Duration.ofMinutes(10);
 
-  /**
-   * Each renewal of a lease blocks a thread for one commit. If the renewals fall behind, the runner
-   * keeps claiming its own expired jobs, and never reaches the later ones.
-   */
+  /** Each renewal of a lease blocks a thread for one commit. */
   private static final int RUNNER_THREADS = 8;
 
   private final BackendDirectory backends;
