@@ -19,7 +19,6 @@ import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -128,10 +127,7 @@ public final class CommitProtocol implements AutoCloseable {
 
   /** Commits writes to distinct rows of one partition, at the same revisions. */
   private void commitRows(List<RowWrite> group) {
-    Deadline latest =
-        Collections.max(
-            group.stream().map(RowWrite::deadline).toList(),
-            (one, other) -> Long.signum(one.nanoTime() - other.nanoTime()));
+    Deadline latest = RequestBatcher.latestDeadline(group);
     partitions.withLocks(
         List.of(group.get(0).intent().row().partition()),
         latest,

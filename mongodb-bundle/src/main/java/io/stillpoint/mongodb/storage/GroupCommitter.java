@@ -119,7 +119,7 @@ final class GroupCommitter {
   }
 
   private void execute(List<Commit> group) {
-    Deadline deadline = GroupedRequest.latestDeadline(group);
+    Deadline deadline = RequestBatcher.latestDeadline(group);
     List<Change> changes = changes(group);
     ContendedEntries.Tracker tracker = contended.track(group.get(0).batch().tables(), changes);
     try {

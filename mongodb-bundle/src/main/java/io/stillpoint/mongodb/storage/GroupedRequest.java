@@ -3,7 +3,6 @@ package io.stillpoint.mongodb.storage;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.mongodb.database.Call;
 import io.stillpoint.support.concurrent.RequestBatcher;
-import java.util.List;
 
 /** Connects a {@link Call} to a {@link RequestBatcher}. */
 interface GroupedRequest extends RequestBatcher.Request {
@@ -33,13 +32,5 @@ interface GroupedRequest extends RequestBatcher.Request {
   @Override
   default void fail(Throwable cause) {
     call().fail(cause);
-  }
-
-  /** Returns the deadline for a group's work. Each call still expires at its own. */
-  static Deadline latestDeadline(List<? extends GroupedRequest> group) {
-    return group.stream()
-        .map(GroupedRequest::deadline)
-        .max((a, b) -> Long.signum(a.nanoTime() - b.nanoTime()))
-        .orElseThrow();
   }
 }

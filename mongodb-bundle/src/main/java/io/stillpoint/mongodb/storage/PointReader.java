@@ -86,7 +86,7 @@ final class PointReader {
   }
 
   private void execute(List<Read> group) {
-    Deadline deadline = GroupedRequest.latestDeadline(group);
+    Deadline deadline = RequestBatcher.latestDeadline(group);
     Map<TableId, Fetched> fetched;
     try {
       fetched =

@@ -96,7 +96,7 @@ final class QueryReader {
   }
 
   private void execute(List<Query> group) {
-    Deadline deadline = GroupedRequest.latestDeadline(group);
+    Deadline deadline = RequestBatcher.latestDeadline(group);
     Optional<Reply> reply;
     try {
       reply =

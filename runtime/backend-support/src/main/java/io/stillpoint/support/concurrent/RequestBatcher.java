@@ -253,4 +253,14 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     }
     return first;
   }
+
+  /**
+   * Returns the deadline for the work of a nonempty group. Each request still expires at its own.
+   */
+  public static Deadline latestDeadline(List<? extends Request> group) {
+    return group.stream()
+        .map(Request::deadline)
+        .max((one, other) -> Long.signum(one.nanoTime() - other.nanoTime()))
+        .orElseThrow();
+  }
 }

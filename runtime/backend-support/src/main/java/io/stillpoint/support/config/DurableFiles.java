@@ -20,12 +20,11 @@ public final class DurableFiles {
     Path folder = file.toAbsolutePath().getParent();
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.createDirectories(folder);
+    // A leftover file may belong to another user.
+    Files.deleteIfExists(temporary);
     try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
+        FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+
       ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);

@@ -1,15 +1,12 @@
 package io.stillpoint.support.config;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,24 +79,14 @@ public record IdentityFile(
 
   /** Replaces the file atomically and durably. */
   public void write(Path dataFolder) throws IOException {
-    Path file = path(dataFolder, instance);
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Properties values = new Properties();
     values.putAll(
         Map.of("location", location, "cluster", cluster, "store", store, "used", "" + used));
-    Files.createDirectories(file.getParent());
-    Files.deleteIfExists(temporary);
-    try (FileChannel channel =
-        FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      values.store(
-          Channels.newOutputStream(channel),
-          "To let this instance use another database, stop the server and delete this file.");
-      channel.force(true);
-    }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel folder = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-      folder.force(true);
-    }
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    values.store(
+        content,
+        "To let this instance use another database, stop the server and delete this file.");
+    DurableFiles.replace(path(dataFolder, instance), content.toByteArray());
   }
 
   /** Returns whether the server must not use any other metadata store than this instance's. */
