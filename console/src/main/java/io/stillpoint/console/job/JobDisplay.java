@@ -26,7 +26,7 @@ public final class JobDisplay {
   private static boolean showProgress(JobSummary job) {
     // A narrow terminal cuts the line, so the numbers and any problem come first.
     String problem = job.problem().isEmpty() ? "" : job.problem() + " ";
-    String subject = "(%s %s, job %s)".formatted(job.table(), job.kind(), job.id());
+    String subject = "(%s, job %s)".formatted((job.table() + " " + job.kind()).strip(), job.id());
     return ProgressBar.show(
         Formats.words(job.state().name()),
         job.progress(),
@@ -71,6 +71,7 @@ public final class JobDisplay {
         job.problem().isEmpty()
             ? "It is " + Formats.words(job.state().name()) + "."
             : job.problem();
-    return "The " + job.kind() + " of '" + job.table() + "' did not complete: " + reason;
+    String ofTable = job.table().isEmpty() ? "" : " of '" + job.table() + "'";
+    return "The " + job.kind() + ofTable + " did not complete: " + reason;
   }
 }

@@ -43,10 +43,12 @@ class SnapshotIT {
   @TempDir Path folder;
   private final DynamoDbClient client;
   private final ServiceHandle snapshots;
+  private final ServiceHandle jobs;
 
   SnapshotIT(DynamoDbClient client, FelixServer server) {
     this.client = client;
     snapshots = ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Snapshots");
+    jobs = ServiceHandle.of(server.context(), "io.stillpoint.engine.admin.Jobs");
   }
 
   @Test
@@ -74,6 +76,7 @@ class SnapshotIT {
       Path copy = folder.resolve("copy.db");
       LongConsumer progress = bytes -> {};
       snapshots.call("copy", "local", copy, progress);
+      assertTrue(jobs.call("list").toString().contains("Copy of the instance local"));
       List<Future<?>> writers = new ArrayList<>();
       for (int w = 0; w < WRITERS; w++) {
         int writer = w;

@@ -90,6 +90,7 @@ class GenericHomeIT {
       a.awaitServing(home);
       createTable(a, "Before");
       a.command("home:move", "--to", home);
+      assertTrue(a.command("job:list", "--json").contains("Move of the metadata store to " + home));
       createTable(a, "After");
 
       a.kill();

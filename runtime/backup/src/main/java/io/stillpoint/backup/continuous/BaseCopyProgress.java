@@ -4,6 +4,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.job.JobHandler.Work;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.format.table.TableDefinition;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ final class BaseCopyProgress {
     var subject =
         new LocalJob.Subject(
             "archive", "Base copy for point-in-time recovery", table.account(), table.name());
-    job = new LocalJob(context.clock(), subject, false);
+    job = new LocalJob(context.clock(), subject, List.of());
     running = true;
     fromStart = atFirstItem;
     items = 0;

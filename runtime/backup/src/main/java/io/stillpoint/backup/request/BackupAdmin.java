@@ -15,6 +15,7 @@ import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.JobHandler.Work;
@@ -101,7 +102,10 @@ public final class BackupAdmin implements Backups {
     TableDefinition table = found.info().table();
     var subject =
         new LocalJob.Subject("check", "Verification of a backup", table.account(), table.name());
-    return service.monitor().runLocally(subject, job -> run(() -> readAll(found, job, progress)));
+    return service
+        .monitor()
+        .runLocally(
+            subject, List.of(JobAction.CANCEL), job -> run(() -> readAll(found, job, progress)));
   }
 
   private BackupSummary readAll(Backup backup, LocalJob job, Consumer<Progress> progress) {

@@ -9,10 +9,12 @@ import java.util.List;
  * @param kind one lowercase word for scripts and metrics, such as {@code backup} or {@code swap}
  * @param title what the job does, for people, such as {@code Backfill of index byArtist}
  * @param account the account of the table, or empty if it is unknown
+ * @param table empty if the job concerns no single table
  * @param state the phase that the job is in, or its outcome
  * @param stalled whether the job has made no progress for so long that the health check warns
  * @param progress the work done in the latest phase, usually in items
- * @param bytes the DynamoDB size of those items, or 0 if the job does not measure it
+ * @param bytes the DynamoDB size of those items, the size of a copied database, or 0 if the job
+ *     does not measure it
  * @param problem the operator's text about why the job waits, has stalled or has failed, a
  *     completed job's warning, or empty
  * @param problemCode the kind of that problem; {@code NONE} also for a stall without a known cause

@@ -39,8 +39,8 @@ public final class JobHealth implements MetricSource, HealthCheck {
   }
 
   private static String warning(JobSummary job) {
-    String text =
-        "The %s job for '%s' is stalled. %s".formatted(job.kind(), job.table(), job.problem());
+    String which = job.table().isEmpty() ? job.id() : "for '" + job.table() + "'";
+    String text = "The %s job %s is stalled. %s".formatted(job.kind(), which, job.problem());
     return text.endsWith(".") ? text : text + ".";
   }
 

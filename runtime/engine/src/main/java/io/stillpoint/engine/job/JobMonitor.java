@@ -2,6 +2,7 @@ package io.stillpoint.engine.job;
 
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
+import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.time.Scheduler;
@@ -93,14 +94,16 @@ public final class JobMonitor implements AutoCloseable {
   }
 
   /**
-   * Runs an operation on the calling thread, and shows it as a job that operators can cancel. The
-   * job fails if the operation throws.
+   * Runs an operation on the calling thread, and shows it as a job. The job fails if the operation
+   * throws.
    *
+   * @param actions what operators may do with the job
    * @param operation reports its progress, and throws once the job {@linkplain LocalJob#isCanceled
    *     is canceled}
    */
-  public <T> T runLocally(LocalJob.Subject subject, Function<LocalJob, T> operation) {
-    LocalJob job = new LocalJob(registry.clock(), subject, true);
+  public <T> T runLocally(
+      LocalJob.Subject subject, List<JobAction> actions, Function<LocalJob, T> operation) {
+    LocalJob job = new LocalJob(registry.clock(), subject, actions);
     localJobs.add(job);
     try {
       T result = operation.apply(job);

@@ -20,7 +20,7 @@ public final class LocalJob {
   private final String id = "local-%08x".formatted(ThreadLocalRandom.current().nextInt());
   private final EngineClock clock;
   private final Subject subject;
-  private final boolean cancelable;
+  private final List<JobAction> actions;
   private final Instant startedAt;
   private final long startNanos;
 
@@ -35,34 +35,40 @@ public final class LocalJob {
   private long changedNanos;
 
   /** What a job does. {@link JobSummary} explains the components. */
-  public record Subject(String kind, String title, String account, String table) {}
+  public record Subject(String kind, String title, String account, String table) {
+    /** Describes work that concerns no single table. */
+    public static Subject withoutTable(String kind, String title) {
+      return new Subject(kind, title, "", "");
+    }
+  }
 
   /**
    * Creates a running job. Operators see it once the {@link JobMonitor} has it.
    *
-   * @param cancelable whether the job's code calls {@link #isCanceled}
+   * @param actions what operators may do; CANCEL only if the job's code calls {@link #isCanceled}
    */
-  public LocalJob(EngineClock clock, Subject subject, boolean cancelable) {
+  public LocalJob(EngineClock clock, Subject subject, List<JobAction> actions) {
     this.clock = clock;
     this.subject = subject;
-    this.cancelable = cancelable;
+    this.actions = actions;
     startedAt = clock.instant();
     startNanos = clock.nanoTime();
     changedNanos = startNanos;
   }
 
   /**
-   * Records how far the job has come. It stalls unless the amount done keeps changing.
+   * Records how far the job has come. It stalls unless the amount done or the size keeps changing.
    *
-   * @param itemBytes the DynamoDB size of the processed items, or 0 if it is not measured
+   * @param size the bytes processed, which for items is their DynamoDB size, or 0 if it is not
+   *     measured
    */
-  public synchronized void report(JobHandler.Work work, long itemBytes) {
+  public synchronized void report(JobHandler.Work work, long size) {
     long now = clock.nanoTime();
-    if (work.done() != progress.done()) {
+    if (work.done() != progress.done() || size != bytes) {
       changedNanos = now;
     }
     progress = new Progress(work.done(), work.total(), Duration.ofNanos(now - startNanos));
-    bytes = itemBytes;
+    bytes = size;
   }
 
   /** Records that the job has advanced in a way that the amount done does not show. */
@@ -129,6 +135,6 @@ public final class LocalJob {
         startedAt,
         stalled ? JobMonitor.describeStall(idle) : problem.operatorText(),
         problem.code(),
-        cancelable && !stage.isFinished() ? List.of(JobAction.CANCEL) : List.of());
+        stage.isFinished() ? List.of() : actions);
   }
 }

@@ -13,6 +13,8 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry.Reach;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
@@ -56,6 +58,7 @@ public final class ServerAdmin implements Servers {
   private final NameRegistry registry;
   private final KeyRing keys;
   private final HomeMover mover;
+  private final JobMonitor jobs;
   private final ServerRegistry servers;
   private final Scheduler scheduler;
   private final Consumer<String> listener;
@@ -81,7 +84,9 @@ public final class ServerAdmin implements Servers {
       BundleContext context,
       @Reference BackendDirectory backends,
       @Reference NameRegistry registry,
-      @Reference KeyRing keys) {
+      @Reference KeyRing keys,
+      @Reference JobMonitor jobs) {
+    this.jobs = jobs;
     this.context = context;
     this.registry = registry;
     this.keys = keys;
@@ -113,8 +118,16 @@ public final class ServerAdmin implements Servers {
 
   @Override
   public void moveHome(String instance) {
+    var subject =
+        LocalJob.Subject.withoutTable("move", "Move of the metadata store to " + instance);
     try {
-      mover.moveTo(instance);
+      jobs.runLocally(
+          subject,
+          List.of(),
+          job -> {
+            mover.moveTo(instance);
+            return instance;
+          });
     } catch (StorageException | ServiceException e) {
       boolean refused = e instanceof ServiceException service && service.type().status() < 500;
       throw new AdminException(

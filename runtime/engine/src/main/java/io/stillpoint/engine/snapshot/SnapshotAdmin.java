@@ -12,6 +12,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
 import io.stillpoint.engine.admin.ExportSummary;
+import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.SnapshotCapacity;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.admin.Snapshots;
@@ -145,7 +146,8 @@ public final class SnapshotAdmin implements Snapshots {
     }
     var subject =
         new LocalJob.Subject("export", "Export to a file", request.account(), request.table());
-    return jobs.runLocally(subject, job -> runAsJob(request, progress, job));
+    return jobs.runLocally(
+        subject, List.of(JobAction.CANCEL), job -> runAsJob(request, progress, job));
   }
 
   private ExportSummary runAsJob(
@@ -197,11 +199,20 @@ public final class SnapshotAdmin implements Snapshots {
 
   @Override
   public long copy(String instance, Path file, LongConsumer progress) {
-    return partialFiles.whileWriting(file, () -> runCopy(instance, file, progress));
+    requireNewFile(file);
+    var subject = LocalJob.Subject.withoutTable("copy", "Copy of the instance " + instance);
+    return jobs.runLocally(subject, List.of(), job -> copyAsJob(instance, file, progress, job));
+  }
+
+  private long copyAsJob(String instance, Path file, LongConsumer progress, LocalJob job) {
+    LongConsumer report = bytes -> job.report(new Work(0, 0), bytes);
+    long size =
+        partialFiles.whileWriting(file, () -> runCopy(instance, file, report.andThen(progress)));
+    report.accept(size);
+    return size;
   }
 
   private long runCopy(String instance, Path file, LongConsumer progress) {
-    requireNewFile(file);
     try (JobBudget.Claim claim =
         backends.budget().claim(Category.ONLINE_COPY, () -> "online copy to " + file)) {
       OnlineCopy copy = directory.copies(instance);
