@@ -37,7 +37,13 @@ public final class JobDisplay {
   /** Formats jobs as a table with one row each. */
   public static String formatTable(List<JobSummary> jobs) {
     // The table leaves out an empty column.
-    boolean severalAccounts = jobs.stream().map(JobSummary::account).distinct().count() > 1;
+    boolean severalAccounts =
+        jobs.stream()
+                .map(JobSummary::account)
+                .filter(account -> !account.isEmpty())
+                .distinct()
+                .count()
+            > 1;
     TextTable text =
         new TextTable("ID", "KIND", "ACCOUNT", "TABLE", "STATE", "STARTED", "PROGRESS", "PROBLEM");
     for (JobSummary job : jobs) {
@@ -56,6 +62,10 @@ public final class JobDisplay {
 
   /** Formats what a finished job has done, or how far an unfinished one has come. */
   public static String formatProgress(JobSummary job) {
+    if (job.table().isEmpty() && job.progress().done() == 0) {
+      // Work on a whole instance counts no items.
+      return job.bytes() > 0 ? Formats.bytes(job.bytes()) : "";
+    }
     String size = job.bytes() > 0 ? " (" + Formats.bytes(job.bytes()) + ")" : "";
     if (!job.finished()) {
       return ProgressBar.describe(job.progress(), Unit.ITEMS) + size;
