@@ -48,7 +48,7 @@ final class GroupCommitter {
   /** After a smaller cross-shard group, too few writers are active to be worth waiting for. */
   private static final int BUSY_GROUP_SIZE = 8;
 
-  private static final long MAX_FILL_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long MAX_FILL_NANOS = Duration.ofMillis(200).toNanos();
 
   private record Scope(Set<TableRevision> tables, boolean large, String shard) {}
 
