@@ -83,11 +83,7 @@ final class SequencerPass {
         Math.max(
             MIN_RECORDS,
             Math.min(MAX_RECORDS, log.storage().limits().maxBatchEntries() - CHANGES_FOR_CHUNKS));
-    Page scan = log.outbox(log.unsequenced(head), false, Math.min(limit, maxRecords), Fetch.KEYS);
-    int firstBatchSize = scan.more() ? OutboxKey.of(scan.entries().get(0)).count() : 0;
-    if (firstBatchSize > maxRecords) {
-      scan = log.outbox(log.unsequenced(head), false, firstBatchSize, Fetch.KEYS);
-    }
+    Page scan = scanKeys(Math.min(limit, maxRecords));
     List<Entry> keys = scan.entries();
     int consumed = keys.isEmpty() ? 0 : consume(readStablePrefix(keys, maxRecords));
     long remaining =
@@ -123,6 +119,22 @@ final class SequencerPass {
     }
     deleteDeletionNotes(Math.min(MIN_RECORDS, maxRecords));
     return remaining;
+  }
+
+  /**
+   * Reads the oldest keys. Goes on to the end of the first batch, because any page may be short.
+   */
+  private Page scanKeys(int limit) {
+    SortRange range = log.unsequenced(head);
+    Page page = log.outbox(range, false, limit, Fetch.KEYS);
+    List<Entry> keys = new ArrayList<>(page.entries());
+    int firstBatchSize = keys.isEmpty() ? 0 : OutboxKey.of(keys.get(0)).count();
+    while (page.more() && keys.size() < firstBatchSize) {
+      SortRange rest = range.after(keys.get(keys.size() - 1).key().sort());
+      page = log.outbox(rest, false, firstBatchSize - keys.size(), Fetch.KEYS);
+      keys.addAll(page.entries());
+    }
+    return new Page(keys, page.more());
   }
 
   /** Returns the number of records that the pass has appended, weighted by their length. */
