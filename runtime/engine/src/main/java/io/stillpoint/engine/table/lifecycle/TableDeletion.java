@@ -210,8 +210,11 @@ final class TableDeletion {
 
   /** Returns whether this server has started the deletion and its due time has not yet come. */
   boolean isWaitingUntilDue(TableIntent intent) {
-    return intent.equals(deletions.get(qualifiedName(intent.definition())))
-        && clock.instant().isBefore(intent.due());
+    return intent.equals(deletions.get(qualifiedName(intent.definition()))) && !isDue(intent);
+  }
+
+  private boolean isDue(TableIntent intent) {
+    return DueTimes.remaining(backends, intent.instance(), intent.due()).isZero();
   }
 
   /**
@@ -241,7 +244,7 @@ final class TableDeletion {
     intents.onStep(Step.BACKEND);
     tables.invalidate(definition.account(), definition.name());
     Instant now = clock.instant();
-    if (now.isBefore(intent.due())) {
+    if (!isDue(intent)) {
       return intent.due();
     }
     if (!dropped || !deleteLeftoverCopies(intent)) {

@@ -12,7 +12,6 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.ttl.ExpiryJobs;
-import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -44,7 +43,7 @@ public final class TransitionScheduler {
   private final TableDirectory tables;
   private final BackfillJobs backfills;
   private final ExpiryJobs expiry;
-  private final EngineClock clock;
+
   private final Scheduler scheduler;
 
   /** Tables with a scheduled transition. Prevents repeated passes from queuing duplicates. */
@@ -78,10 +77,9 @@ public final class TransitionScheduler {
     this.tables = tables;
     this.backfills = backfills;
     this.expiry = expiry;
-    this.clock = backends.clock();
     this.scheduler = scheduler;
     this.listener = listener;
-    this.slow = new SlowWork<>(clock);
+    this.slow = new SlowWork<>(backends.clock());
   }
 
   /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
@@ -111,7 +109,8 @@ public final class TransitionScheduler {
           new TableKey(instance, definition.id()),
           new Transition(instance, definition, ""),
           (known, next) -> known.table().equals(definition) ? known : next);
-      schedule(instance, definition.id(), Duration.between(clock.instant(), definition.dueAt()));
+      schedule(
+          instance, definition.id(), DueTimes.remaining(backends, instance, definition.dueAt()));
     } else {
       for (IndexDefinition index : TableStateTransitions.indexesToBackfill(definition)) {
         backfills.start(instance, definition, index);
@@ -182,7 +181,8 @@ public final class TransitionScheduler {
       StorageEngine storage, String instance, StoredTable stored, Deadline deadline) {
     TableDefinition definition = TableDocument.decode(stored.document());
     StoredTable current = stored;
-    if (definition.dueAt() != null && !definition.dueAt().isAfter(clock.instant())) {
+    if (definition.dueAt() != null
+        && DueTimes.remaining(backends, instance, definition.dueAt()).isZero()) {
       TableDefinition next = TableStateTransitions.next(definition);
       current =
           storage.alter(
