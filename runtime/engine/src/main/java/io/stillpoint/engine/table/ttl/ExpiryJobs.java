@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.job.JobDescription;
@@ -80,7 +81,9 @@ public final class ExpiryJobs implements JobKind, AutoCloseable {
   public void start(TableDefinition table, TimeToLive ttl) {
     ExpiryTarget target = new ExpiryTarget(table.account(), table.name(), table.id(), ttl.space());
     ended.values().removeIf(Countdown::hasPassed);
-    if (!ended.containsKey(target)) {
+    // After a database restore, the index of an ended job can be in use again.
+    TableHandle served = tables.cached(table.account(), table.name());
+    if (!ended.containsKey(target) || (served != null && target.isIn(served))) {
       runner.submit("ttl/" + table.id() + "/" + ttl.space(), target.encode());
     }
   }
