@@ -43,6 +43,7 @@
     <module>examples/cities</module>
     <module>sdk/template</module>
     <module>itests/module-path</module>
+    <module>itests/simulator</module>
     <module>itests/bench</module>
     <!-- Depends on all modules with main code, because ArchitectureTest inspects their classes. -->
     <module>itests/system</module>
@@ -52,7 +53,7 @@
   <properties>
     <!-- Which tests run. See docs/internals/testing.md. -->
     <!-- Tags that only a soak runs. Each must also appear in soak.part. -->
-    <soak.only>slow | backends | layouts | failover | sharded | ring | bulkheads | guide</soak.only>
+    <soak.only>slow | backends | layouts | failover | sharded | ring | bulkheads | guide | simulator</soak.only>
     <!-- Tags that the default build leaves to -Pfull: our longer tests, and the TCK's. -->
     <full.only>ci | full</full.only>
     <excluded.tags>(interop &amp; !browser) | ${full.only} | ${soak.only}</excluded.tags>
@@ -132,6 +133,9 @@
     <junit.version>5.13.4</junit.version>
     <rocksdb.version>9.8.4</rocksdb.version>
     <archunit.version>1.4.1</archunit.version>
+    <asm.version>9.9</asm.version>
+    <jimfs.version>1.3.1</jimfs.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jacoco.version>0.8.16</jacoco.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -1154,6 +1158,7 @@ engine.range: [0.1,1)
         <stillpoint.workerKills>50</stillpoint.workerKills>
         <stillpoint.rounds>40</stillpoint.rounds>
         <stillpoint.cycles>10</stillpoint.cycles>
+        <stillpoint.fuzzSeconds>300</stillpoint.fuzzSeconds>
         <stillpoint.tck.sample>false</stillpoint.tck.sample>
         <stillpoint.tck.busy>false</stillpoint.tck.busy>
         <!-- Fewer forks, because some soak tests measure throughput and latency. -->
@@ -1162,7 +1167,7 @@ engine.range: [0.1,1)
         <!-- The kill tests take longest, so they start early. -->
         <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <!-- A JUnit tag expression. -->
-        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | sharded | ring | bulkheads | guide</soak.part>
+        <soak.part>kills | restores | cycles | properties | histories | mutants | matrix | speed | slow | backends | layouts | failover | sharded | ring | bulkheads | guide | simulator | fuzz</soak.part>
         <soak.only>none</soak.only>
         <full.only>none</full.only>
         <integration.tests>*IT</integration.tests>
@@ -1195,6 +1200,7 @@ engine.range: [0.1,1)
                 <systemPropertyVariables>
                   <stillpoint.kills>${stillpoint.kills}</stillpoint.kills>
                   <stillpoint.rounds>${stillpoint.rounds}</stillpoint.rounds>
+                  <stillpoint.fuzzSeconds>${stillpoint.fuzzSeconds}</stillpoint.fuzzSeconds>
                   <stillpoint.restoreTimes>20</stillpoint.restoreTimes>
                   <stillpoint.cycles>${stillpoint.cycles}</stillpoint.cycles>
                   <stillpoint.speed>true</stillpoint.speed>

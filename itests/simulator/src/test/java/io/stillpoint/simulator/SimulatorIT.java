@@ -1,0 +1,119 @@
+package io.stillpoint.simulator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the simulator, and checks that it is deterministic and finds known defects. */
+@Tag("SIM-1")
+class SimulatorIT {
+  private static final Simulator SIMULATOR = new Simulator(Optional.empty());
+
+  /** About two minutes on one core. */
+  private static final String FIXED_SEEDS = "1-60";
+
+  private static final int NEW_SEEDS = Integer.getInteger("stillpoint.simulations", 1_000);
+
+  private record Run(int status, String output) {
+    static Run of(Simulator simulator, String... arguments) throws Exception {
+      StringWriter output = new StringWriter();
+      int status = simulator.run(new PrintWriter(output), arguments);
+      return new Run(status, output.toString());
+    }
+  }
+
+  private static void assertPasses(String... arguments) throws Exception {
+    Run run = Run.of(SIMULATOR, arguments);
+    System.out.print(run.output());
+    assertEquals(0, run.status(), run.output());
+  }
+
+  @Test
+  void passesFixedSeeds() throws Exception {
+    assertPasses(FIXED_SEEDS, "--report");
+  }
+
+  @Test
+  @Tag("simulator")
+  void passesNewSeeds() throws Exception {
+    long first = Long.getLong("stillpoint.seed", ThreadLocalRandom.current().nextLong(1L << 40));
+    System.out.println("Repeat with -Dstillpoint.seed=" + first);
+    assertPasses(first + "-" + (first + NEW_SEEDS - 1), "--report");
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvFileSource(resources = "/regressions.txt", delimiter = '|')
+  void passesStepsThatOnceFailed(String defect, String arguments) throws Exception {
+    assertPasses((arguments + " --no-shrink").split(" "));
+  }
+
+  @Test
+  void givesSameTraceAfterOtherSeedsAndInAnotherJvm() throws Exception {
+    String other = Run.of(SIMULATOR, "4", "--trace=debug").output();
+    String here = Run.of(SIMULATOR, "5", "--trace=debug").output();
+    Process jvm =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@jvm.options",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Simulator.class.getName(),
+                "5",
+                "--trace=debug")
+            .redirectErrorStream(true)
+            .start();
+    List<String> there = jvm.inputReader().lines().toList();
+    assertNotEquals(other, here);
+    assertIterableEquals(here.lines().toList(), there);
+  }
+
+  @Test
+  @Tag("SIM-2")
+  void shrinksFailureToStepsThatRepeatIt(@TempDir Path folder) throws Exception {
+    Simulator defective = new Simulator(Optional.of(UndoneFix.LATEST_BY_CLOCK.compile(folder)));
+    String steps = "GET:1,CLOCK_AHEAD:15,WAIT:1,WRITE:1,TRANSACT:2,SCAN:1";
+    String output = Run.of(defective, "1-20", "--steps=" + steps).output();
+    Matcher repeat = Pattern.compile("Repeat it with: \\S+ (\\d+) (--steps=(.*))").matcher(output);
+    assertTrue(repeat.find(), output);
+    assertTrue(repeat.group(3).length() < steps.length(), output);
+    assertEquals(1, Run.of(defective, repeat.group(1), repeat.group(2), "--no-shrink").status());
+    assertPasses(repeat.group(1), repeat.group(2));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void compilesUndoneFix(UndoneFix fix, @TempDir Path folder) throws Exception {
+    assertTrue(Files.isDirectory(fix.compile(folder)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("SIM-2")
+  @Tag("simulator")
+  void findsUndoneFix(UndoneFix fix, @TempDir Path folder) throws Exception {
+    String output =
+        Run.of(new Simulator(Optional.of(fix.compile(folder))), "1-3000", "--no-shrink").output();
+    System.out.print(fix + ": " + output);
+    Matcher failed = Pattern.compile("Seed (\\d+) failed").matcher(output);
+    assertTrue(failed.find(), output);
+    assertPasses(failed.group(1));
+  }
+}

@@ -1,0 +1,63 @@
+package io.stillpoint.simulator;
+
+import io.stillpoint.tck.mutant.Mutant;
+import io.stillpoint.tck.mutant.MutantCompiler;
+import io.stillpoint.tck.mutant.MutantModule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Defects that once gave wrong data with a green health check. The generator must find each. */
+enum UndoneFix {
+  /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
+  LATEST_BY_CLOCK(
+      new Mutant.Edit(
+          "backup/continuous/Archive.java",
+          "table, earliest, latest)",
+          "table, earliest, latest.isAfter(now) && now.isAfter(earliest) ? now : latest)")),
+
+  /** "Latest" stays on the archive of an old dump after the right database is back. */
+  STRAY_ARCHIVE(
+      new Mutant.Edit(
+          "backup/continuous/Predecessors.java", "return overtaken ?", "return false ?")),
+
+  /** A second recovery restores the lost deployment's table, not its successor of the same name. */
+  EARLIER_NAMESAKE(
+      new Mutant.Edit(
+          "backup/recovery/SourceSelector.java", "if (successors.isEmpty())", "if (true)")),
+
+  /** Two servers use different databases for one instance. */
+  SERVED_CLONE(
+      new Mutant.Edit(
+          "catalog/TimelineCheck.java",
+          "return deferToOthers(contested);",
+          "return isRegisteredAddress(reading.expected()) ? deferToOthers(contested) : Verdict.ADMITTED;")),
+
+  /** A stream reuses sequence numbers after a rollback, so a consumer skips new writes. */
+  REUSED_SEQUENCE_NUMBERS(
+      new Mutant.Edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE")),
+
+  /** A read-only source's stream gives empty pages, and a migration finishes on their word. */
+  SILENT_STREAM(
+      new Mutant.Edit("changelog/stream/StreamReader.java", "&& !caughtUp &&", "&& false &&"),
+      new Mutant.Edit("migration/MigrationWorker.java", "!draining.trustsStream()", "false")),
+
+  /** A scan's cursor is accepted after a swap has changed the order of the items. */
+  OUTDATED_CURSOR(
+      new Mutant.Edit(
+          "item/read/ScanOrderMarker.java",
+          "!value().equals(key.remove(ATTRIBUTE))",
+          "key.remove(ATTRIBUTE) == null && false"));
+
+  private final List<Mutant.Edit> edits;
+
+  UndoneFix(Mutant.Edit... edits) {
+    this.edits = List.of(edits);
+  }
+
+  /** Compiles the edited sources below a folder, and returns the folder of the class files. */
+  Path compile(Path folder) throws IOException {
+    MutantCompiler.compile(new Mutant(MutantModule.ENGINE, name(), edits, null, null), folder);
+    return folder.resolve("classes");
+  }
+}

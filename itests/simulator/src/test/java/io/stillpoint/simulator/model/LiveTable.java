@@ -1,0 +1,60 @@
+package io.stillpoint.simulator.model;
+
+import io.stillpoint.simulator.world.Instance;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A table that serves. The steps update these facts; times are true times since the run began. */
+public final class LiveTable implements Table {
+  public final TableName name;
+  public final History history;
+
+  /** When its history begins: at its creation, or its last recovery. */
+  public final Duration since;
+
+  /** Lacks the settings whose last change had an unknown outcome. */
+  public final Map<Setting, Boolean> settings = new EnumMap<>(Setting.class);
+
+  /** When a change of a setting was last requested. */
+  public Duration reconfigured;
+
+  /** The instances that may hold it, so that damage to any other must not affect it. */
+  public final Set<Instance> instances = EnumSet.allOf(Instance.class);
+
+  /** Where the last acknowledged swap must take it, unless the swap reports a problem. */
+  public Optional<Instance> destination = Optional.empty();
+
+  /** A complete backup has all writes before this time. */
+  public Optional<Duration> backedUp = Optional.empty();
+
+  /** Its archive has all writes before this time. */
+  public Optional<Duration> archived = Optional.empty();
+
+  /** A time from which its archive has covered it without a break. */
+  public Optional<Duration> restorableFrom = Optional.empty();
+
+  public Optional<StreamConsumer> consumer = Optional.empty();
+
+  public Optional<PagedRead> slowScan = Optional.empty();
+
+  public LiveTable(TableName name, Items items, Duration now) {
+    this.name = name;
+    history = new History(items, now);
+    since = now;
+    reconfigured = now;
+  }
+
+  /** Returns whether a setting is known to be on. */
+  public boolean has(Setting setting) {
+    return settings.getOrDefault(setting, false);
+  }
+
+  @Override
+  public String toString() {
+    return name.toString();
+  }
+}

@@ -1,0 +1,54 @@
+package io.stillpoint.simulator.model;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What one deployment has told its clients and operators. It uses no code of the server. */
+public final class Model {
+  public final Map<TableName, Table> tables = new LinkedHashMap<>();
+
+  /** Each name once for every table that may have had it. */
+  private final List<TableName> usedNames = new ArrayList<>();
+
+  /** The backups that were started and not yet seen complete, by ID. */
+  public final Map<String, StartedBackup> startedBackups = new LinkedHashMap<>();
+
+  public final List<Backup> backups = new ArrayList<>();
+
+  /** When each access key was revoked, by its ID. */
+  public final Map<String, Duration> revokedKeys = new LinkedHashMap<>();
+
+  public final List<String> activeKeys = new ArrayList<>();
+
+  public record StartedBackup(LiveTable table, Duration requested) {}
+
+  /** A complete backup, with the items and settings that a restore must give. */
+  public record Backup(
+      String id, String account, Promise promise, Map<Setting, Boolean> settings) {}
+
+  /** Records that a table was requested under a free name. */
+  public void add(TableName name, Table table) {
+    usedNames.add(name);
+    tables.put(name, table);
+  }
+
+  public boolean wasUsed(TableName name) {
+    return usedNames.contains(name);
+  }
+
+  public boolean wasReused(TableName name) {
+    return Collections.frequency(usedNames, name) > 1;
+  }
+
+  public List<LiveTable> liveTables() {
+    return names(LiveTable.class).stream().map(name -> (LiveTable) tables.get(name)).toList();
+  }
+
+  public List<TableName> names(Class<? extends Table> state) {
+    return tables.keySet().stream().filter(name -> state.isInstance(tables.get(name))).toList();
+  }
+}

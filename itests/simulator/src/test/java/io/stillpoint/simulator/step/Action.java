@@ -1,0 +1,155 @@
+package io.stillpoint.simulator.step;
+
+import io.stillpoint.simulator.model.LiveTable;
+import io.stillpoint.simulator.model.Setting;
+import io.stillpoint.simulator.model.Table;
+import io.stillpoint.simulator.model.TableName;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** What clients and operators do. An action does nothing if no table is fit for it. */
+public enum Action implements StepKind {
+  WRITE(Actor.CLIENT, 10, on -> on.withTable(on.clients()::write)),
+  TRANSACT(Actor.CLIENT, 4, on -> on.withTable(on.clients()::transact)),
+  PUT_EXPIRING(Actor.CLIENT, 1, on -> on.withTable(on.clients()::putExpiring)),
+  GET(Actor.CLIENT, 2, on -> on.withTable(on.clients()::get)),
+  SCAN(
+      Actor.CLIENT,
+      2,
+      on -> on.withTable(table -> on.log("scan %s: %s", table, on.clients().scan(table)))),
+  SCAN_SLOWLY(Actor.CLIENT, 3, on -> on.withTable(on.clients()::scanSlowly)),
+  QUERY_INDEX(Actor.CLIENT, 2, Action::queryIndex),
+  READ_STREAM(Actor.CLIENT, 2, Action::readStream),
+  WRITE_SOURCE(
+      Actor.CLIENT,
+      3,
+      on -> on.source.ifPresent(site -> new Clients(on, site).write(on.sourceTable()))),
+
+  CREATE_TABLE(Actor.OPERATOR, 2, on -> on.freeName().ifPresent(on.tables()::create)),
+  RECREATE_TABLE(Actor.OPERATOR, 2, on -> on.withMovableTable(on.tables()::recreate)),
+  DELETE_TABLE(Actor.OPERATOR, 1, on -> on.withMovableTable(on.tables()::delete)),
+  TOGGLE_INDEX(Actor.OPERATOR, 2, on -> toggle(on, Setting.INDEX)),
+  TOGGLE_TTL(Actor.OPERATOR, 2, on -> toggle(on, Setting.TTL)),
+  TOGGLE_STREAM(Actor.OPERATOR, 2, on -> toggle(on, Setting.STREAM)),
+  TOGGLE_RECOVERY(Actor.OPERATOR, 3, on -> toggle(on, Setting.RECOVERY)),
+  SWAP(Actor.OPERATOR, 4, on -> on.withMovableTable(on.tables()::swap)),
+  SWAP_BACK(Actor.OPERATOR, 2, on -> on.withTable(Action::mayBeInSwap, on.tables()::swapBack)),
+  SWAP_ABORT(Actor.OPERATOR, 2, on -> on.withMovableTable(on.tables()::swapAndAbort)),
+  SWAP_FINISH(Actor.OPERATOR, 3, on -> on.withTable(Action::mayBeInSwap, on.tables()::finishSwap)),
+  SWAP_SOURCE(Actor.OPERATOR, 2, Action::swapSource),
+  BACK_UP(Actor.OPERATOR, 3, on -> on.withTable(on.backups()::backUp)),
+  RESTORE_BACKUP(Actor.OPERATOR, 2, on -> on.backups().restoreAnyBackup()),
+  RESTORE_LATEST(Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreLatest)),
+  RESTORE_TO_TIME(Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreToAnyTime)),
+  RESTORE_ALL(Actor.OPERATOR, 1, on -> on.backups().restoreDeletedTables()),
+  MIGRATE(
+      Actor.OPERATOR,
+      3,
+      on -> on.source.flatMap(site -> on.freeName()).ifPresent(on.migrations()::start)),
+  MIGRATION_FINISH(Actor.OPERATOR, 4, on -> withMigration(on, on.migrations()::finish)),
+  MIGRATION_ABORT(Actor.OPERATOR, 1, on -> withMigration(on, on.migrations()::abort)),
+  VERIFY(Actor.OPERATOR, 1, on -> on.withTable(table -> on.tables().verify(table, false))),
+  REPAIR(Actor.OPERATOR, 1, on -> on.withTable(table -> on.tables().verify(table, true))),
+  MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
+  RESTART(Actor.OPERATOR, 1, on -> on.servers().restart()),
+  CREATE_KEY(Actor.OPERATOR, 1, on -> on.servers().createKey()),
+  REVOKE_KEY(
+      Actor.OPERATOR,
+      1,
+      on -> on.pick(on.target.model.activeKeys).ifPresent(on.servers()::revokeKey)),
+
+  WAIT(Actor.SIMULATOR, 10, on -> on.sleep(Duration.ofMillis(on.random().nextInt(8_000)))),
+  DUMP(Actor.SIMULATOR, 3, on -> on.faults.dumpAll()),
+  SETTLE(Actor.SIMULATOR, 2, Simulation::settle),
+  LEAP(Actor.SIMULATOR, 1, Simulation::leap);
+
+  public enum Actor {
+    CLIENT,
+    OPERATOR,
+    SIMULATOR
+  }
+
+  private final Actor actor;
+  private final int weight;
+  private final Consumer<Simulation> code;
+
+  Action(Actor actor, int weight, Consumer<Simulation> code) {
+    this.actor = actor;
+    this.weight = weight;
+    this.code = code;
+  }
+
+  public static List<Action> of(Actor actor) {
+    return Stream.of(values()).filter(action -> action.actor == actor).toList();
+  }
+
+  @Override
+  public int weight() {
+    return weight;
+  }
+
+  /** Returns the commands that this one makes possible. The generator favors them next. */
+  List<Action> sequels() {
+    return switch (this) {
+      case SWAP, SWAP_BACK -> List.of(SWAP_BACK, SWAP_FINISH);
+      case BACK_UP -> List.of(RESTORE_BACKUP);
+      case DELETE_TABLE -> List.of(CREATE_TABLE, RESTORE_BACKUP, RESTORE_ALL);
+      case MIGRATE -> List.of(SWAP_SOURCE, MIGRATION_FINISH);
+      case SWAP_SOURCE, MIGRATION_FINISH -> List.of(MIGRATION_FINISH);
+      case CREATE_KEY -> List.of(REVOKE_KEY);
+      default -> List.of();
+    };
+  }
+
+  void perform(Simulation simulation) {
+    code.accept(simulation);
+  }
+
+  private static void queryIndex(Simulation on) {
+    int key = on.random().nextInt(Schema.INDEX_KEYS);
+    on.withTable(
+        table -> table.has(Setting.INDEX),
+        table -> on.log("query the index of %s: %s", table, on.clients().queryIndex(table, key)));
+  }
+
+  private static void readStream(Simulation on) {
+    on.withTable(
+        table -> table.has(Setting.STREAM),
+        table ->
+            on.log("read the stream of %s: %s", table, new Streams(on, on.target).consume(table)));
+  }
+
+  private static void toggle(Simulation on, Setting setting) {
+    on.withTable(table -> on.tables().toggle(table, setting));
+  }
+
+  private static boolean mayBeInSwap(LiveTable table) {
+    return table.instances.size() > 1;
+  }
+
+  private static void swapSource(Simulation on) {
+    on.source
+        .map(site -> new TableCommands(on, site))
+        .ifPresent(
+            commands -> {
+              if (mayBeInSwap(on.sourceTable()) && on.oneIn(2)) {
+                commands.swapBack(on.sourceTable());
+              } else {
+                commands.swap(on.sourceTable());
+              }
+            });
+  }
+
+  private static void restoreArchive(Simulation on, BiConsumer<LiveTable, TableName> restore) {
+    on.withTable(
+        table -> table.restorableFrom.isPresent(),
+        table -> on.freeName(table.name.account()).ifPresent(name -> restore.accept(table, name)));
+  }
+
+  private static void withMigration(Simulation on, Consumer<TableName> command) {
+    on.pick(on.target.model.names(Table.Migrating.class)).ifPresent(command);
+  }
+}

@@ -1,0 +1,184 @@
+package io.stillpoint.simulator.step;
+
+import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.simulator.kernel.SimulatedProcess;
+import io.stillpoint.simulator.model.Items;
+import io.stillpoint.simulator.model.LiveTable;
+import io.stillpoint.simulator.model.Model;
+import io.stillpoint.simulator.model.Promise;
+import io.stillpoint.simulator.model.Setting;
+import io.stillpoint.simulator.model.Table;
+import io.stillpoint.simulator.model.TableName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Backs tables up and restores them, and tells the model what each restore must give. */
+record BackupCommands(Simulation simulation, Site site) {
+  /** "Latest" is refused for an archive that trails by a minute. */
+  private static final Duration MAX_LAG = Duration.ofSeconds(70);
+
+  /** Restore times are given in milliseconds. */
+  private static final Duration PRECISION = Duration.ofMillis(2);
+
+  Reply<String> backUp(LiveTable table) {
+    Duration requested = simulation.now();
+    Reply<String> reply =
+        simulation.command(
+            "backup:create " + table,
+            () ->
+                site.call(
+                    Backups.class,
+                    backups ->
+                        backups.create(
+                            table.name.account(),
+                            table.name.name(),
+                            "backup" + simulation.nextValue(),
+                            0)));
+    reply.ifSucceeded(
+        id -> site.model.startedBackups.put(id, new Model.StartedBackup(table, requested)));
+    return reply;
+  }
+
+  /** Notices the backups that have become available. */
+  void refresh() {
+    if (!site.model.startedBackups.isEmpty()) {
+      site.call(Backups.class, Backups::list)
+          .ifSucceeded(
+              listed ->
+                  listed.stream()
+                      .filter(backup -> backup.state() == BackupSummary.State.AVAILABLE)
+                      .filter(backup -> site.model.startedBackups.containsKey(backup.id()))
+                      .forEach(this::complete));
+    }
+  }
+
+  private void complete(BackupSummary backup) {
+    Model.StartedBackup started = site.model.startedBackups.remove(backup.id());
+    LiveTable table = started.table();
+    List<Items> versions = table.history.between(started.requested(), simulation.now());
+    String subject = "The backup " + backup.id();
+    Promise promise =
+        backup.consistency().orElseThrow() == BackupSummary.Consistency.SNAPSHOT
+            ? Promise.oneOf(subject, versions)
+            : Promise.mixOf(subject, versions);
+    site.model.backups.add(
+        new Model.Backup(
+            backup.id(), backup.account(), promise, restoredSettings(table, started.requested())));
+    table.backedUp = Optional.of(started.requested());
+  }
+
+  /** A restore keeps only the index. That is known if it was settled by the given time. */
+  private Map<Setting, Boolean> restoredSettings(LiveTable source, Duration time) {
+    Map<Setting, Boolean> settings = TableCommands.allOff();
+    settings.remove(Setting.INDEX);
+    if (simulation.hasSettledBetween(source.reconfigured, time)) {
+      settings.put(Setting.INDEX, source.has(Setting.INDEX));
+    }
+    return settings;
+  }
+
+  void restoreAnyBackup() {
+    simulation
+        .pick(site.model.backups)
+        .ifPresent(
+            backup ->
+                simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
+  }
+
+  Reply<?> restore(Model.Backup backup, TableName target) {
+    String instance = simulation.anyInstance().toString();
+    Reply<?> reply =
+        simulation.command(
+            "backup:restore %s %s --on %s".formatted(backup.id(), target, instance),
+            () ->
+                site.call(
+                    Backups.class,
+                    backups -> backups.restore(backup.id(), target.name(), instance)));
+    expect(target, reply, backup.promise(), backup.settings());
+    return reply;
+  }
+
+  Reply<?> restoreLatest(LiveTable table, TableName target) {
+    Duration oldest = table.archived.orElseThrow();
+    if (!simulation.faults.hadWrongClock()) {
+      oldest = Collections.max(List.of(oldest, simulation.now().minus(MAX_LAG)));
+    }
+    return restoreArchive(table, target, null, table.history.between(oldest, simulation.now()));
+  }
+
+  /** Times are only as exact as the clocks, so this is left out once a clock has been wrong. */
+  void restoreToAnyTime(LiveTable table, TableName target) {
+    Duration first = table.restorableFrom.orElseThrow();
+    Duration last = simulation.faults.firstWrongClock().orElse(simulation.now());
+    if (first.toMillis() + 1 < last.toMillis()) {
+      Duration time =
+          Duration.ofMillis(simulation.random().nextLong(first.toMillis() + 1, last.toMillis()));
+      // A clock that is set back dates later writes before the time.
+      Duration newest = simulation.faults.hadWrongClock() ? simulation.now() : time.plus(PRECISION);
+      restoreArchive(
+          table,
+          target,
+          SimulatedProcess.START.plus(time),
+          table.history.between(time.minus(PRECISION), newest));
+    }
+  }
+
+  /** Restores to a time, or to the latest if that is null. */
+  private Reply<?> restoreArchive(
+      LiveTable table, TableName target, Instant time, List<Items> versions) {
+    String instance = simulation.anyInstance().toString();
+    String command =
+        "backup:restore %s %s --time %s --on %s"
+            .formatted(table, target, Objects.toString(time, "latest"), instance);
+    Reply<?> reply =
+        simulation.command(
+            command,
+            () ->
+                site.call(
+                    DisasterRecovery.class,
+                    recovery ->
+                        recovery.restoreToTime(
+                            target.account(),
+                            table.name.name(),
+                            time,
+                            null,
+                            target.name(),
+                            instance)));
+    expect(
+        target,
+        reply,
+        Promise.oneOf("The result of " + command, versions),
+        restoredSettings(table, simulation.now()));
+    return reply;
+  }
+
+  /** Must leave the existing tables alone. Any free name may get a table. */
+  void restoreDeletedTables() {
+    if (site.model.liveTables().size() == site.model.tables.size()) {
+      var request =
+          new DisasterRecovery.Request(site.deployment.store().lastDeployment(), null, null, true);
+      simulation.command(
+          "backup:restore --all --deleted",
+          () -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
+      simulation
+          .freeNames()
+          .filter(site.model::wasUsed)
+          .toList()
+          .forEach(name -> site.model.add(name, new Table.Creating(false, Promise.NONE, Map.of())));
+    }
+  }
+
+  private void expect(
+      TableName target, Reply<?> reply, Promise promise, Map<Setting, Boolean> settings) {
+    if (reply.mayHaveApplied()) {
+      site.model.add(target, new Table.Creating(reply.succeeded(), promise, settings));
+    }
+  }
+}

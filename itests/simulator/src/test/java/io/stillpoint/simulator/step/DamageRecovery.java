@@ -1,0 +1,211 @@
+package io.stillpoint.simulator.step;
+
+import io.stillpoint.backup.admin.DisasterRecovery;
+import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.simulator.model.LiveTable;
+import io.stillpoint.simulator.model.Model;
+import io.stillpoint.simulator.model.Promise;
+import io.stillpoint.simulator.model.Setting;
+import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.model.Violation;
+import io.stillpoint.simulator.model.Violation.Rule;
+import io.stillpoint.simulator.world.Server;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Follows the guides after data was destroyed, and checks that all that should survive has. */
+final class DamageRecovery {
+  /** Servers promise to notice a restored database within ten seconds. */
+  private static final Duration DETECTION = Duration.ofSeconds(10);
+
+  private final Simulation simulation;
+  private final Site site;
+  private final Damage damage;
+  private final Operator operator;
+  private List<TableStep> plan = List.of();
+
+  DamageRecovery(Simulation simulation, Damage damage) {
+    this.simulation = simulation;
+    this.damage = damage;
+    site = simulation.target;
+    operator = new Operator(simulation, site, Optional.of(damage));
+  }
+
+  void run() {
+    String deploymentId = site.deployment.store().lastDeployment();
+    simulation.faults.endAll();
+    if (damage instanceof Damage.LostDeployment) {
+      site.deployment = site.deployment.successor(simulation.nextDeploymentName());
+    }
+    site.deployment.servers().forEach(Server::start);
+    simulation.sleep(DETECTION);
+    tryDuringFault(operator::makeRound);
+    Operator.awaitCalm(simulation, List.of(operator));
+    if (!(damage instanceof Damage.Rollback)) {
+      restoreAll(deploymentId);
+    }
+    survey();
+  }
+
+  private void restoreAll(String deploymentId) {
+    boolean onlyInstance = damage instanceof Damage.LostInstance;
+    var unnamed = new DisasterRecovery.Request(null, null, null, onlyInstance);
+    boolean needsName =
+        !site.call(DisasterRecovery.class, recovery -> recovery.plan(unnamed)).succeeded();
+    var request =
+        needsName ? new DisasterRecovery.Request(deploymentId, null, null, onlyInstance) : unnamed;
+    tryDuringFault(() -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
+    plan =
+        site.call(DisasterRecovery.class, recovery -> recovery.start(request)).require().tables();
+    plan.forEach(
+        step ->
+            simulation.log(
+                "backup:restore --all: %s %s %s %s",
+                nameOf(step), step.action(), step.source(), step.note()));
+    Operator.awaitCalm(simulation, List.of(operator));
+    site.run(DisasterRecovery.class, recovery -> recovery.resumeTtl(request)).require();
+  }
+
+  /** The guides say that a command can be repeated after any interruption. */
+  private void tryDuringFault(Runnable commands) {
+    if (simulation.oneIn(2)) {
+      simulation.faults.arm(simulation.pick(Fault.PASSING).orElseThrow());
+      commands.run();
+      simulation.sleep(Duration.ofSeconds(2));
+      simulation.faults.endAll();
+      Operator.awaitCalm(simulation, List.of(operator));
+    }
+  }
+
+  private static TableName nameOf(TableStep step) {
+    return new TableName(step.account(), step.table());
+  }
+
+  /** Rebuilds the model from the tables that exist now. */
+  private void survey() {
+    Model model = site.model;
+    List<LiveTable> before = model.liveTables();
+    List<TableName> listed = Audit.listTables(site);
+    model.tables.clear();
+    model.startedBackups.clear();
+    model.activeKeys.clear();
+    model.revokedKeys.values().removeIf(revoked -> !isSettled(revoked));
+    for (LiveTable table : before) {
+      if (isAffected(table)) {
+        surveyAffected(table, listed.contains(table.name));
+      } else {
+        table.destination = Optional.empty();
+        table.restorableFrom = Optional.empty();
+        if (!isSettled(table.reconfigured)) {
+          // The metadata store may have lost an update that was acknowledged as pending.
+          table.settings.clear();
+        }
+        model.tables.put(table.name, table);
+      }
+    }
+    listed.stream()
+        .filter(name -> !model.tables.containsKey(name))
+        .forEach(name -> model.add(name, adopt(name, Promise.NONE, Map.of())));
+  }
+
+  private boolean isSettled(Duration time) {
+    return simulation.hasSettledBetween(time, simulation.now());
+  }
+
+  private boolean isAffected(LiveTable table) {
+    if (damage instanceof Damage.Rollback rollback) {
+      // A restored name registry can give the name back to an earlier table.
+      boolean mayLoseName =
+          simulation.faults.mayBeHome(rollback.instance()) && site.model.wasReused(table.name);
+      return mayLoseName || table.instances.contains(rollback.instance());
+    }
+    return !(damage instanceof Damage.LostInstance lost)
+        || table.instances.contains(lost.instance());
+  }
+
+  private void surveyAffected(LiveTable table, boolean exists) {
+    Optional<Duration> saved = savedUntil(table);
+    if (!exists) {
+      Violation.require(
+          saved.isEmpty() || needsChoice(table), Rule.COPY, "%s was not recovered", table);
+      requireLossReported(table);
+      return;
+    }
+    Promise promise =
+        saved
+            .map(
+                time ->
+                    Promise.mixOf(
+                        "The recovered table " + table,
+                        table.history.between(time, simulation.now())))
+            .orElse(Promise.NONE);
+    boolean keepsSettings =
+        saved.isPresent()
+            && damage instanceof Damage.LostDeployment
+            && isSettled(table.reconfigured);
+    LiveTable recovered = adopt(table.name, promise, keepsSettings ? table.settings : Map.of());
+    if (!table.history.current().containsAll(recovered.history.current())) {
+      requireLossReported(table);
+    }
+    if (damage instanceof Damage.Rollback) {
+      String stream =
+          site.request(table.name, "DescribeTable", "")
+              .require()
+              .findPath("LatestStreamArn")
+              .asText();
+      recovered.consumer =
+          table
+              .consumer
+              .filter(consumer -> consumer.arn().equals(stream))
+              .map(consumer -> consumer.afterRollback(simulation.now()));
+    } else {
+      site.model.add(table.name, recovered);
+    }
+  }
+
+  /** Returns the time before which no write may be lost, if the backup store has the table. */
+  private Optional<Duration> savedUntil(LiveTable table) {
+    // The remedy for a table in a swap is its other copy, which can be older.
+    boolean restored =
+        damage instanceof Damage.LostDeployment
+            || (damage instanceof Damage.LostInstance && table.instances.size() == 1);
+    return restored && isSettled(table.since)
+        ? Stream.concat(table.archived.stream(), table.backedUp.stream())
+            .max(Comparator.naturalOrder())
+        : Optional.empty();
+  }
+
+  /**
+   * After earlier damage, histories can compete, and the plan leaves the choice to the operator.
+   */
+  private boolean needsChoice(LiveTable table) {
+    return simulation.damageCount() > 1
+        && plan.stream()
+            .anyMatch(
+                step ->
+                    nameOf(step).equals(table.name)
+                        && step.action() == DisasterRecovery.Action.BLOCKED
+                        && step.note().contains("--use"));
+  }
+
+  private void requireLossReported(LiveTable table) {
+    // A rollback to a time after the last stamp goes unnoticed.
+    boolean noticeable =
+        damage instanceof Damage.Rollback rollback
+            ? isSettled(rollback.dumped())
+            : damage instanceof Damage.LostInstance;
+    Violation.require(
+        !noticeable || operator.wasToldOfLoss(),
+        Rule.SILENT_LOSS,
+        "%s has lost writes without a warning",
+        table);
+  }
+
+  private LiveTable adopt(TableName name, Promise promise, Map<Setting, Boolean> settings) {
+    return new TableCommands(simulation, site).adopt(name, promise, settings).require();
+  }
+}

@@ -1,0 +1,312 @@
+package io.stillpoint.simulator.step;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Intent;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.admin.TableVerifier;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.admin.Recovery;
+import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.admin.Tables;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.simulator.model.Setting;
+import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.model.Violation;
+import io.stillpoint.simulator.world.Server;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+
+/**
+ * Watches a deployment after its faults have ended, and follows the remedies that it names. Like a
+ * person, the operator finds some of them in the text of a warning.
+ */
+final class Operator {
+  private static final Duration INTERVAL = Duration.ofSeconds(4);
+  private static final Duration PATIENCE = Duration.ofMinutes(6);
+
+  /** Spans the servers' longest interval between polls, so that no work is still undiscovered. */
+  private static final int CALM_ROUNDS = 3;
+
+  private static final Pattern ACCEPT = Pattern.compile("backend:accept (\\w+)");
+  private static final Pattern DELETE_OWNER = Pattern.compile("delete (deployments/\\S+)\\*");
+  private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
+  private static final Pattern STRANDED =
+      Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
+  private static final Pattern FAILED_JOB = Pattern.compile("^The last (backup|verification) of");
+  private static final Pattern FUTURE_ARCHIVE = Pattern.compile("s ahead of this server's clock");
+
+  private final Simulation simulation;
+  private final Site site;
+  private final Optional<Damage> damage;
+  private final List<String> problems = new ArrayList<>();
+  private boolean toldOfLoss;
+
+  /** Creates an operator, who accepts a loss of writes only if there is damage. */
+  Operator(Simulation simulation, Site site, Optional<Damage> damage) {
+    this.simulation = simulation;
+    this.site = site;
+    this.damage = damage;
+  }
+
+  /** Returns when all the operators' deployments have been healthy and idle for a while. */
+  static void awaitCalm(Simulation simulation, List<Operator> operators) {
+    Duration end = simulation.now().plus(PATIENCE);
+    for (int calmRounds = 0; calmRounds < CALM_ROUNDS; ) {
+      simulation.sleep(INTERVAL);
+      List<String> problems =
+          operators.stream().flatMap(operator -> operator.makeRound().stream()).toList();
+      simulation.debug(() -> "problems: " + problems);
+      calmRounds = problems.isEmpty() ? calmRounds + 1 : 0;
+      Violation.require(
+          problems.isEmpty() || simulation.now().compareTo(end) < 0,
+          Violation.Rule.LIVENESS,
+          "These problems remain: %s",
+          problems);
+    }
+  }
+
+  /** Returns whether a server has asked for a decision about data that may be lost. */
+  boolean wasToldOfLoss() {
+    return toldOfLoss;
+  }
+
+  /** Follows the remedies that are named now, and returns the problems. */
+  List<String> makeRound() {
+    problems.clear();
+    site.deployment.servers().forEach(this::checkInstances);
+    if (problems.isEmpty()) {
+      site.deployment.servers().forEach(this::checkHealth);
+      list(Recovery.class, Recovery::disagreements).forEach(this::resolve);
+      list(Migrations.class, Migrations::list).forEach(this::checkMigration);
+      checkWork();
+      if (damage.isPresent()) {
+        list(TableVerifier.class, TableVerifier::list).stream()
+            .filter(result -> result.mismatches() > 0)
+            .forEach(this::verifyAgain);
+      }
+    }
+    return problems;
+  }
+
+  private <S, T> List<T> list(Class<S> service, Function<S, List<T>> listing) {
+    return elementsOf(site.call(service, listing));
+  }
+
+  private <T> List<T> elementsOf(Reply<List<T>> reply) {
+    if (!reply.succeeded()) {
+      problems.add(reply.error());
+      return List.of();
+    }
+    return reply.value();
+  }
+
+  private void checkInstances(Server server) {
+    for (InstanceState instance :
+        elementsOf(site.call(server, BackendDirectory.class, BackendDirectory::instances))) {
+      if (!instance.isServing()) {
+        follow(server, instance.problem());
+      }
+    }
+  }
+
+  private void checkHealth(Server server) {
+    for (Result result :
+        server
+            .call(
+                services ->
+                    services.all(HealthCheck.class).stream().map(HealthCheck::execute).toList())
+            .orElse(List.of())) {
+      if (!result.isOk()) {
+        follow(server, result.iterator().next().getMessage());
+      }
+    }
+  }
+
+  private void follow(Server server, String warning) {
+    // These report the past. They end with the next such job, or as time passes.
+    boolean harmless =
+        FAILED_JOB.matcher(warning).find()
+            || (simulation.faults.hadWrongClock() && FUTURE_ARCHIVE.matcher(warning).find());
+    if (!harmless) {
+      problems.add(server + ": " + warning);
+    }
+    find(ACCEPT, warning)
+        .ifPresent(
+            instance -> {
+              noteLoss(warning);
+              simulation.log(
+                  "backend:accept %s on %s: %s",
+                  instance,
+                  server,
+                  site.call(server, Recovery.class, recovery -> recovery.accept(instance, true)));
+            });
+    find(DELETE_OWNER, warning)
+        .ifPresent(
+            prefix -> {
+              requireDamage(warning);
+              simulation.log("delete %s*", prefix);
+              site.deployment.store().deleteAll(prefix);
+            });
+    if (damage.isPresent()) {
+      STRANDED
+          .matcher(warning)
+          .results()
+          .map(match -> new TableName(match.group(2), match.group(1)))
+          .forEach(
+              table ->
+                  simulation.log(
+                      "DeleteTable %s: %s", table, site.request(table, "DeleteTable", "")));
+    }
+    if (warning.contains("Run key:create")) {
+      new ServerCommands(simulation, site).createKey();
+    }
+    find(SET_HOME, warning)
+        .ifPresent(
+            home -> {
+              simulation.log("set home=%s on %s", home, server);
+              server.setHome(home);
+            });
+  }
+
+  private static Optional<String> find(Pattern remedy, String text) {
+    return remedy.matcher(text).results().findFirst().map(match -> match.group(1));
+  }
+
+  private void noteLoss(String warning) {
+    requireDamage(warning);
+    toldOfLoss = true;
+  }
+
+  private void requireDamage(String warning) {
+    Violation.require(
+        damage.isPresent(),
+        Violation.Rule.LIVENESS,
+        "Nothing was destroyed, but a server says: %s",
+        warning);
+  }
+
+  /** Tries the remedies until one succeeds, those that keep most data first. */
+  private void resolve(Disagreement found) {
+    problems.add(found.toString());
+    for (String remedy :
+        found.remedies().stream().sorted(Comparator.comparingInt(this::risk)).toList()) {
+      noteLoss(found.toString());
+      Reply<?> reply = apply(found, List.of(remedy.split(" ")));
+      simulation.log("%s: %s", remedy, reply);
+      if (reply.succeeded()) {
+        return;
+      }
+    }
+  }
+
+  private int risk(String remedy) {
+    if (!remedy.contains("--use")) {
+      return 3;
+    } else if (!remedy.contains("--discard-writes")) {
+      return 0;
+    }
+    return damage.orElse(null) instanceof Damage.Rollback rollback
+            && remedy.contains("--use " + rollback.instance())
+        ? 2
+        : 1;
+  }
+
+  private Reply<?> apply(Disagreement found, List<String> words) {
+    boolean discard = words.contains("--discard-writes");
+    if (words.contains("--use")) {
+      String instance = words.get(words.indexOf("--use") + 1);
+      return site.run(
+          Recovery.class,
+          recovery -> recovery.use(found.account(), found.table(), instance, discard, false));
+    } else if (words.contains("--forget")) {
+      return site.run(
+          Recovery.class,
+          recovery -> recovery.forget(found.account(), found.table(), discard, false));
+    } else if (words.get(0).equals("table:reclaim")) {
+      return site.call(Tables.class, tables -> tables.reclaim(words.get(1), List.of(words.get(2))));
+    }
+    return Reply.failed(Reply.Outcome.UNAVAILABLE, "It only shows information.");
+  }
+
+  private void checkMigration(Migrations.Summary migration) {
+    String account = migration.account();
+    String table = migration.table();
+    if (migration.state() == Migrations.State.FINISHED) {
+      return;
+    } else if (damage.isPresent()) {
+      simulation.log(
+          "migration:abort %s: %s",
+          table, site.run(Migrations.class, migrations -> migrations.abort(account, table)));
+    } else if (migration.state() == Migrations.State.STOPPED) {
+      simulation.log(
+          "migration:resync %s: %s",
+          table,
+          site.run(Migrations.class, migrations -> migrations.resynchronize(account, table)));
+    } else if (migration.state() == Migrations.State.FOLLOWING
+        && migration.lag().compareTo(INTERVAL) < 0) {
+      return;
+    }
+    problems.add(migration.toString());
+  }
+
+  /** A verification that the damage has overlapped compared two histories. */
+  private void verifyAgain(TableVerifier.Summary last) {
+    boolean archive = last.scope() == TableVerifier.Scope.ARCHIVE;
+    problems.add(last.toString());
+    simulation.log(
+        "table:verify %s: %s",
+        last.table(),
+        site.call(
+            TableVerifier.class,
+            verifier -> verifier.start(last.account(), last.table(), archive, false, 0)));
+  }
+
+  private void checkWork() {
+    list(Jobs.class, Jobs::list).stream()
+        .filter(job -> job.stage().isInProgress())
+        .forEach(job -> problems.add(job.toString()));
+    list(Swaps.class, Swaps::list).stream()
+        .filter(swap -> !swap.isSettled())
+        .forEach(swap -> problems.add(swap.toString()));
+    list(Tables.class, Tables::listWithoutSizes).stream()
+        .filter(table -> table.status() != TableSummary.Status.ACTIVE)
+        .forEach(table -> problems.add(table.toString()));
+    list(NameRegistry.class, Operator::unfinishedOperations)
+        .forEach(intent -> problems.add("Unfinished: " + intent));
+    if (damage.isEmpty()) {
+      Clients clients = new Clients(simulation, site);
+      site.model.liveTables().stream()
+          .filter(table -> table.has(Setting.TTL))
+          .filter(table -> !Objects.equals(clients.countExpiring(table).value(), 0))
+          .forEach(table -> problems.add(table + " has expired items"));
+    }
+  }
+
+  /**
+   * No command shows these, but a request with an unknown outcome can take effect until they end.
+   */
+  private static List<Intent> unfinishedOperations(NameRegistry registry) {
+    return AdminErrors.translate(
+        "poller:status",
+        () -> {
+          try (Lease<CoordinationStore> store = registry.lease()) {
+            return store.service().intents().active(Deadline.after(INTERVAL));
+          }
+        });
+  }
+}

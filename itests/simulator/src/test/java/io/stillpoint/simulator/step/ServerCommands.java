@@ -1,0 +1,125 @@
+package io.stillpoint.simulator.step;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.admin.AccessKeys;
+import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Envelope;
+import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.model.Violation;
+import io.stillpoint.simulator.world.Instance;
+import io.stillpoint.simulator.world.Server;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+
+/** The operator's commands that concern servers and access keys. */
+record ServerCommands(Simulation simulation, Site site) {
+  private static final DateTimeFormatter SIGNING_TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+  void restart() {
+    Server server = site.anyServer();
+    simulation.command(
+        "restart " + server,
+        () -> {
+          server.stop();
+          return Reply.of(server);
+        });
+    start(List.of(server));
+  }
+
+  private void start(List<Server> servers) {
+    if (simulation.faults.damage().isEmpty()) {
+      servers.forEach(Server::start);
+    }
+  }
+
+  /** Stops the other servers for the move, as the guide says. */
+  void moveHome() {
+    Instance target = simulation.anyInstance();
+    Server mover = site.anyServer();
+    List<Server> others =
+        site.deployment.servers().stream().filter(server -> server != mover).toList();
+    others.forEach(Server::stop);
+    simulation.faults.onHomeMove(target);
+    simulation.command(
+        "home:move --to " + target,
+        () -> site.run(Servers.class, servers -> servers.moveHome(target.toString())));
+    start(others);
+  }
+
+  void createKey() {
+    String name = "key" + simulation.nextValue();
+    simulation
+        .command(
+            "key:create " + name,
+            () ->
+                site.call(
+                    AccessKeys.class,
+                    keys -> keys.create(name, TableName.ACCOUNTS.get(0), "admin", List.of())))
+        .ifSucceeded(key -> site.model.activeKeys.add(key.accessKeyId()));
+  }
+
+  void revokeKey(String id) {
+    site.model.activeKeys.remove(id);
+    simulation
+        .command("key:revoke " + id, () -> site.call(AccessKeys.class, keys -> keys.revoke(id)))
+        .ifSucceeded(key -> site.model.revokedKeys.put(id, simulation.now()));
+  }
+
+  void auditKeys(Server server) {
+    for (String id : site.model.activeKeys) {
+      Violation.require(
+          accepts(server, id), Violation.Rule.EFFECT, "%s refuses the key %s", server, id);
+    }
+    for (String id : site.model.revokedKeys.keySet()) {
+      Violation.require(
+          !accepts(server, id), Violation.Rule.EFFECT, "%s accepts the revoked key %s", server, id);
+    }
+  }
+
+  /** Asks the check of the headers, which looks up the key but does not verify the signature. */
+  private boolean accepts(Server server, String keyId) {
+    Caller caller = new Caller(Caller.DEFAULT_ACCOUNT, "localhost");
+    Request request =
+        new Request(
+            caller,
+            "ListTables",
+            Bytes.EMPTY,
+            "request",
+            new SignedBy(keyId, SIGNING_TIME.format(Instant.now())));
+    return site.call(server, RequestHandler.class, handler -> handler.checkHeaders(request) == null)
+        .require();
+  }
+
+  private record SignedBy(String keyId, String time) implements Envelope {
+    @Override
+    public List<String> headers(String name) {
+      return switch (name.toLowerCase(Locale.ROOT)) {
+        case "host" -> List.of("localhost");
+        case "x-amz-date" -> List.of(time);
+        case "authorization" ->
+            List.of(
+                ("AWS4-HMAC-SHA256 Credential=%s/%.8s/us-east-1/dynamodb/aws4_request,"
+                        + " SignedHeaders=host;x-amz-date;x-amz-target, Signature=%s")
+                    .formatted(keyId, time, "0".repeat(64)));
+        default -> List.of();
+      };
+    }
+
+    @Override
+    public String query() {
+      return "";
+    }
+
+    @Override
+    public boolean isLoopback() {
+      return false;
+    }
+  }
+}

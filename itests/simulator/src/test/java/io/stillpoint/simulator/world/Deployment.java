@@ -1,0 +1,90 @@
+package io.stillpoint.simulator.world;
+
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.Response;
+import io.stillpoint.migration.client.DynamoDbTransport;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Servers that share their databases, their settings and a backup store. */
+public final class Deployment {
+  private final Network network;
+  private final ObjectStore store;
+  private final Map<String, String> settings;
+  private final Deployment migrationSource;
+  private final Map<Instance, Database> databases = new EnumMap<>(Instance.class);
+  private final List<Server> servers = new ArrayList<>();
+
+  /**
+   * Starts servers on empty databases.
+   *
+   * @param settings the contents of {@code etc/stillpoint.cfg}
+   * @param migrationSource what every migration's endpoint leads to, or null
+   */
+  public Deployment(
+      String name,
+      int serverCount,
+      Map<String, String> settings,
+      Network network,
+      ObjectStore store,
+      Deployment migrationSource) {
+    this.network = network;
+    this.store = store;
+    this.settings = settings;
+    this.migrationSource = migrationSource;
+    for (Instance instance : Instance.values()) {
+      databases.put(instance, new Database(instance, name + "-" + instance));
+    }
+    for (int number = 1; number <= serverCount; number++) {
+      servers.add(new Server(name + number, this));
+    }
+  }
+
+  /** Starts a deployment that has only the settings and the backup store of this one. */
+  public Deployment successor(String name) {
+    return new Deployment(name, servers.size(), settings, network, store, migrationSource);
+  }
+
+  public List<Server> servers() {
+    return servers;
+  }
+
+  public Map<Instance, Database> databases() {
+    return databases;
+  }
+
+  public ObjectStore store() {
+    return store;
+  }
+
+  public Network network() {
+    return network;
+  }
+
+  Map<String, String> settings() {
+    return settings;
+  }
+
+  /** Returns the instance that {@code home=} names. */
+  public Instance firstHome() {
+    return Instance.named(settings.get("home"));
+  }
+
+  DynamoDbTransport transport() {
+    return (address, target, body, maxBytes) -> {
+      Server source = migrationSource.servers.get(0);
+      String operation = target.substring(target.indexOf('.') + 1);
+      Optional<Response> response =
+          source.isUp()
+              ? source.request(Caller.DEFAULT_ACCOUNT, operation, body)
+              : Optional.empty();
+      return response
+          .map(reply -> new DynamoDbTransport.Reply(reply.status(), reply.body()))
+          .orElseThrow(() -> new IOException("Connection refused"));
+    };
+  }
+}

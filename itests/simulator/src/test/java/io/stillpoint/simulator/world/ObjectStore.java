@@ -1,0 +1,107 @@
+package io.stillpoint.simulator.world;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.simulator.world.Network.Access;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.net.URL;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A bucket in memory, which serves as a backup store. */
+public final class ObjectStore {
+  static final String URL = "s3://backups";
+
+  private static final Pattern SAVED_STATE = Pattern.compile("deployments/(.+)\\.json");
+
+  private final NavigableMap<String, Bytes> objects = new TreeMap<>();
+  private String lastDeployment;
+
+  /** Returns the ID of the deployment that last saved its state here, or null if none has. */
+  public String lastDeployment() {
+    return lastDeployment;
+  }
+
+  private Bytes put(String key, Bytes content) {
+    Matcher state = SAVED_STATE.matcher(key);
+    if (state.matches()) {
+      lastDeployment = state.group(1);
+    }
+    return objects.put(key, content);
+  }
+
+  /** Deletes objects as an operator would, without a server. */
+  public void deleteAll(String prefix) {
+    startingWith(prefix).clear();
+  }
+
+  private Map<String, Bytes> startingWith(String prefix) {
+    return objects.subMap(prefix, prefix + Character.MAX_VALUE);
+  }
+
+  BackupStore connect(Server server, Network network) {
+    return new Client(this, server, network);
+  }
+
+  private record Client(ObjectStore store, Server server, Network network) implements BackupStore {
+    private <T> T call(Access access, Supplier<T> effect) {
+      try {
+        return network.call(server, store, access, network.nextIsDelayed(), effect);
+      } catch (StorageException e) {
+        throw new BackupException("The store failed. " + e.getMessage(), true, e);
+      }
+    }
+
+    @Override
+    public void put(String key, Bytes content) {
+      call(Access.WRITE, () -> store.put(key, content));
+    }
+
+    @Override
+    public Optional<InputStream> open(String key) {
+      return Optional.ofNullable(call(Access.READ, () -> store.objects.get(key)))
+          .map(content -> new ByteArrayInputStream(content.array()));
+    }
+
+    @Override
+    public List<BackupStore.StoredObject> list(String prefix) {
+      return call(
+          Access.READ,
+          () ->
+              store.startingWith(prefix).entrySet().stream()
+                  .map(
+                      object ->
+                          new BackupStore.StoredObject(object.getKey(), object.getValue().length()))
+                  .toList());
+    }
+
+    @Override
+    public List<String> folders(String folder) {
+      return list(folder).stream()
+          .map(BackupStore.StoredObject::key)
+          .filter(key -> key.indexOf('/', folder.length()) >= 0)
+          .map(key -> key.substring(0, key.indexOf('/', folder.length()) + 1))
+          .distinct()
+          .toList();
+    }
+
+    @Override
+    public void delete(String key) {
+      call(Access.WRITE, () -> store.objects.remove(key));
+    }
+
+    @Override
+    public String toString() {
+      return URL;
+    }
+  }
+}
