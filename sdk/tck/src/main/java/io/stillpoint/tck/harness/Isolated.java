@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -52,9 +53,17 @@ public final class Isolated {
    * @throws AssertionError if the task fails, or does not return within five minutes
    */
   public static <T> T inProcess(Map<String, String> environment, Task<T> task) throws Exception {
+    return inProcess(environment, System.getProperties().stringPropertyNames(), task);
+  }
+
+  /**
+   * Like {@link #inProcess(Map, Task)}, but passes on only the system properties with these names.
+   */
+  public static <T> T inProcess(
+      Map<String, String> environment, Set<String> properties, Task<T> task) throws Exception {
     Path folder = Files.createTempDirectory("stillpoint-tck-child");
     try {
-      writeProperties(folder);
+      writeProperties(properties, folder);
       ProcessBuilder builder = new ProcessBuilder(command(write(task, folder)));
       builder.environment().putAll(environment);
       Process child = builder.redirectErrorStream(true).start();
@@ -139,13 +148,14 @@ public final class Isolated {
    * The command line does not suffice: Surefire sets the properties of {@code mvn -D} only after
    * its JVM has started. A file also keeps passwords out of the process list.
    */
-  private static void writeProperties(Path folder) throws IOException {
+  private static void writeProperties(Set<String> names, Path folder) throws IOException {
     Properties inherited = new Properties();
     System.getProperties()
         .forEach(
             (key, value) -> {
               if (key instanceof String name
                   && value instanceof String text
+                  && names.contains(name)
                   && !OWN_PROPERTY.matcher(name).matches()) {
                 inherited.setProperty(name, text);
               }

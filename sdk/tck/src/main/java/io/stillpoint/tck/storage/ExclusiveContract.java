@@ -6,7 +6,9 @@ import io.stillpoint.tck.harness.ContractAssertions;
 import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Isolated;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,8 +59,11 @@ public abstract class ExclusiveContract extends ContractTest {
 
   @Test
   void rejectsOpenFromSecondProcess() throws Exception {
+    Set<String> properties = propertiesWhileClosed();
     requireRejected(
-        "DDB-12/one-process", "another process", Isolated.inProcess(Map.of(), attempt()));
+        "DDB-12/one-process",
+        "another process",
+        Isolated.inProcess(Map.of(), properties, attempt()));
   }
 
   /**
@@ -67,12 +72,25 @@ public abstract class ExclusiveContract extends ContractTest {
    */
   @Test
   void keepsLockAfterRejectingClassLoader() throws Exception {
+    Set<String> properties = propertiesWhileClosed();
     requireRejected(
         "DDB-12/one-loader",
         "another class loader of this process",
         Isolated.inClassLoader(attempt()));
     requireRejected(
-        "DDB-12/stays-owned", "another process", Isolated.inProcess(Map.of(), attempt()));
+        "DDB-12/stays-owned",
+        "another process",
+        Isolated.inProcess(Map.of(), properties, attempt()));
+  }
+
+  /**
+   * A backend may note its ownership in a system property. A child that inherited it would be
+   * rejected without any lock.
+   */
+  private Set<String> propertiesWhileClosed() throws Exception {
+    Set<String> names = new HashSet<>();
+    whileClosed(() -> names.addAll(System.getProperties().stringPropertyNames()));
+    return names;
   }
 
   @Test
