@@ -41,6 +41,12 @@ public final class TableSizes {
   private static final Duration MAX_TTL = Duration.ofMinutes(1);
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
   private static final int COST_FACTOR = 100;
+
+  /**
+   * An empty table is usually new and about to be loaded, and slow only because the JVM is cold.
+   */
+  private static final int EMPTY_COST_FACTOR = 2;
+
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -140,8 +146,9 @@ public final class TableSizes {
       long start = backends.clock().nanoTime();
       Sizes sizes = measure(table, deadline);
       long now = backends.clock().nanoTime();
+      int factor = sizes.items().equals(EMPTY) ? EMPTY_COST_FACTOR : COST_FACTOR;
       long ttlNanos =
-          Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), COST_FACTOR * (now - start)));
+          Math.max(MIN_TTL.toNanos(), Math.min(MAX_TTL.toNanos(), factor * (now - start)));
       Measurement result = new Measurement(sizes, table.definition().lineage(), now + ttlNanos);
       measurements.put(id, result);
       return result;

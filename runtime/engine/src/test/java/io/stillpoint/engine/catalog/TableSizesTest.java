@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,34 @@ class TableSizesTest {
           "measurements do not count as calls in flight");
       assertFalse(limit.hasPassed(), "the drain does not wait for measurements");
       measured.countDown();
+    }
+  }
+
+  @Test
+  @Tag("DDB-1")
+  void measuresEmptyTableAgainSoonEvenIfThatWasSlow() {
+    AtomicReference<Runnable> onMeasure = new AtomicReference<>(() -> {});
+    try (TestBackend home =
+            TestBackend.inMemory().before("measure", deadline -> onMeasure.get().run());
+        TestEngine engine = TestEngine.on(home)) {
+      create(engine, "Atlas");
+      TableHandle atlas = engine.open("Atlas");
+      TableInfo table =
+          new TableInfo(
+              atlas.definition(), atlas.definition().status(), atlas.revision(), atlas.instance());
+      AtomicInteger measurements = new AtomicInteger();
+      TableSizes sizes =
+          new TableSizes(
+              engine.backends,
+              task -> {
+                measurements.incrementAndGet();
+                task.run();
+              });
+      onMeasure.set(() -> engine.clock.advance(Duration.ofSeconds(1)));
+      sizes.of(table);
+      engine.clock.advance(Duration.ofSeconds(30));
+      sizes.of(table);
+      assertEquals(2, measurements.get());
     }
   }
 
