@@ -13,7 +13,7 @@ const stateOf = (job) => {
   if (job.stalled) return badge('STALLED');
   return badge(job.stage === 'COMPLETED' && job.problemCode !== 'NONE' ? 'WARNING' : job.state);
 };
-const nameOf = ({ account, table: name }) => el('strong', name === '' ? 'All tables' : tableLink(account, name));
+const nameOf = ({ account, table: name }) => el('strong', name === '' ? 'No table' : tableLink(account, name));
 
 const STAGE_ORDER = ['HALTED', 'RUNNING', 'QUEUED', 'CONTINUOUS'];
 

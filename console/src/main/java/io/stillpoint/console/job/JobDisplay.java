@@ -26,7 +26,9 @@ public final class JobDisplay {
   private static boolean showProgress(JobSummary job) {
     // A narrow terminal cuts the line, so the numbers and any problem come first.
     String problem = job.problem().isEmpty() ? "" : job.problem() + " ";
-    String subject = "(%s, job %s)".formatted((job.table() + " " + job.kind()).strip(), job.id());
+    String subject =
+        "(%s, job %s)"
+            .formatted(job.hasTable() ? job.table() + " " + job.kind() : job.kind(), job.id());
     return ProgressBar.show(
         Formats.words(job.state().name()),
         job.progress(),
@@ -62,7 +64,7 @@ public final class JobDisplay {
 
   /** Formats what a finished job has done, or how far an unfinished one has come. */
   public static String formatProgress(JobSummary job) {
-    if (job.table().isEmpty() && job.progress().done() == 0) {
+    if (!job.hasTable() && job.progress().done() == 0) {
       // Work on a whole instance counts no items.
       return job.bytes() > 0 ? Formats.bytes(job.bytes()) : "";
     }
@@ -81,7 +83,7 @@ public final class JobDisplay {
         job.problem().isEmpty()
             ? "It is " + Formats.words(job.state().name()) + "."
             : job.problem();
-    String ofTable = job.table().isEmpty() ? "" : " of '" + job.table() + "'";
+    String ofTable = job.hasTable() ? " of '" + job.table() + "'" : "";
     return "The " + job.kind() + ofTable + " did not complete: " + reason;
   }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Keeps {@link BackupJob} records in the metadata store. Methods block and fail as those of {@link
@@ -84,13 +85,22 @@ public final class JobRecords {
    * status.
    */
   public List<BackupJob> active(Predicate<BackupJob> filter) {
-    return metadata
-        .call((store, deadline) -> store.jobs().unfinished(QUEUE, MAX_ACTIVE, deadline))
-        .stream()
+    return queue().stream()
         .filter(queued -> filter.test(requestOf(queued)))
         .flatMap(queued -> current(queued).stream())
         .filter(job -> !job.status().isFinished())
         .toList();
+  }
+
+  /** Returns the tables of the jobs in the queue, with one call to the metadata store. */
+  public Set<TableId> queuedTables() {
+    return queue().stream()
+        .map(queued -> requestOf(queued).table().id())
+        .collect(Collectors.toSet());
+  }
+
+  private List<Job> queue() {
+    return metadata.call((store, deadline) -> store.jobs().unfinished(QUEUE, MAX_ACTIVE, deadline));
   }
 
   /** Returns what needs a signature in the unfinished jobs. */

@@ -11,6 +11,7 @@ import io.stillpoint.engine.feature.Feature;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import java.util.Map;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -51,5 +52,10 @@ public final class BackupFeature implements Feature {
   @Override
   public boolean saveForRecovery(LocatedTable sealed, Deadline deadline) {
     return service.completeSystemBackup(sealed, deadline);
+  }
+
+  @Override
+  public Set<TableId> tablesWithJobs() {
+    return service.jobs().queuedTables();
   }
 }

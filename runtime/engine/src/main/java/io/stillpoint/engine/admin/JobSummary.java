@@ -38,6 +38,11 @@ public record JobSummary(
     actions = List.copyOf(actions);
   }
 
+  /** Returns whether the job concerns one table, and not a whole instance. */
+  public boolean hasTable() {
+    return !table.isEmpty();
+  }
+
   /** Returns the stage of the job's state. */
   public JobState.Stage stage() {
     return state.stage();

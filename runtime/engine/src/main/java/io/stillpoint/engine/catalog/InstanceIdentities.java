@@ -121,11 +121,7 @@ public final class InstanceIdentities {
    */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
     InstanceProperties instance = lease.properties();
-    if (folder != null
-        && unreadable.isEmpty()
-        && !homeVerified
-        && !registry.isHome(instance.name())) {
-      // Only a verified home tells whether this instance's store has succeeded it.
+    if (mustWaitForHome(instance.name())) {
       throw unverified(registry.home());
     }
     if (folder != null && !locateStore(lease, deadline)) {
@@ -165,6 +161,11 @@ public final class InstanceIdentities {
       }
       backends.admission().decide(lease, verdict);
     }
+  }
+
+  /** Only a verified home tells whether another instance's store has replaced its own. */
+  private boolean mustWaitForHome(String instance) {
+    return folder != null && unreadable.isEmpty() && !homeVerified && !registry.isHome(instance);
   }
 
   /** Takes the first look at an instance's store. Returns false if that rejects the instance. */

@@ -1,8 +1,10 @@
 package io.stillpoint.engine.feature;
 
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.table.lifecycle.TableListener;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A part of the server that builds on the engine, and that the engine does not know.
@@ -17,5 +19,13 @@ public interface Feature extends TableListener {
    */
   default Map<String, Operation> operations() {
     return Map.of();
+  }
+
+  /**
+   * Returns the tables for which this feature has an unfinished job on any server. It must include
+   * each table that the feature keeps CREATING. May block, and fail as {@link FeatureHost} does.
+   */
+  default Set<TableId> tablesWithJobs() {
+    return Set.of();
   }
 }

@@ -39,7 +39,7 @@ public final class JobHealth implements MetricSource, HealthCheck {
   }
 
   private static String warning(JobSummary job) {
-    String which = job.table().isEmpty() ? job.id() : "for '" + job.table() + "'";
+    String which = job.hasTable() ? "for '" + job.table() + "'" : job.id();
     String text = "The %s job %s is stalled. %s".formatted(job.kind(), which, job.problem());
     return text.endsWith(".") ? text : text + ".";
   }

@@ -68,7 +68,7 @@ public final class JobRunner implements AutoCloseable {
   private final NameRegistry registry;
   private final JobKind kind;
   private final Scheduler scheduler;
-  private final Duration lease;
+  private final Duration baseLease;
 
   /** Owner recorded with each claim: the process ID for operators, and a UUID for uniqueness. */
   private final String owner = "server " + ProcessHandle.current().pid() + " " + UUID.randomUUID();
@@ -97,7 +97,7 @@ public final class JobRunner implements AutoCloseable {
     this.registry = monitor.registry();
     this.kind = kind;
     this.scheduler = scheduler;
-    this.lease = lease;
+    this.baseLease = lease;
     monitor.register(kind);
     scheduler.repeat(this::wake, POLL_INTERVAL, POLL_INTERVAL);
     scheduler.repeat(() -> purge(JOB_RETENTION), POLL_INTERVAL, PURGE_INTERVAL);
@@ -265,7 +265,7 @@ public final class JobRunner implements AutoCloseable {
   /** Returns how long a job yields to requests after a step. Its lease outlasts that. */
   Duration restAfter(Duration work, JobHandler handler) {
     Duration rest = registry.backends().budget().restAfter(work, handler.yieldsTo());
-    return Collections.min(List.of(rest, lease.dividedBy(10)));
+    return Collections.min(List.of(rest, baseLease.dividedBy(10)));
   }
 
   boolean isStopping() {
@@ -319,12 +319,12 @@ public final class JobRunner implements AutoCloseable {
    * others.
    */
   Duration lease() {
-    return lease.multipliedBy(1 + claimed.size() / JOBS_PER_LEASE_LENGTH);
+    return baseLease.multipliedBy(1 + claimed.size() / JOBS_PER_LEASE_LENGTH);
   }
 
   /** Starts the time until a job saves again, to renew its lease and show its progress. */
   Countdown nextRenewal() {
-    return clock().after(lease.dividedBy(3));
+    return clock().after(baseLease.dividedBy(3));
   }
 
   static Deadline defaultDeadline() {

@@ -250,14 +250,21 @@ public final class ControlPlane implements AutoCloseable {
       String name = instance.name();
       if (!instance.isServing()) {
         scanned.remove(name);
-        if (!instance.admitted() && admissionRequests.merge(name, 1, Integer::sum) == 1) {
-          workers.schedule(() -> serveAdmissionRequests(name), Duration.ZERO);
+        if (!instance.admitted()) {
+          requestAdmission(name);
         }
       } else if (scanned.add(name)) {
         workers.schedule(() -> scanTables(name), Duration.ZERO);
       }
     }
     resumeIntents();
+  }
+
+  private void requestAdmission(String instance) {
+    int requests = admissionRequests.merge(instance, 1, Integer::sum);
+    if (requests == 1) {
+      workers.schedule(() -> serveAdmissionRequests(instance), Duration.ZERO);
+    }
   }
 
   /**

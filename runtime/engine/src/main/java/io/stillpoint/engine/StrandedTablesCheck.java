@@ -1,13 +1,19 @@
-package io.stillpoint.engine.table.lifecycle;
+package io.stillpoint.engine;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.feature.Feature;
+import io.stillpoint.engine.feature.Features;
 import io.stillpoint.engine.table.recovery.Inventory;
+import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
-import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -22,21 +28,20 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = HealthCheck.class, property = "hc.name=stranded tables")
 public final class StrandedTablesCheck implements HealthCheck {
   private final Inventory inventory;
-  private final TableListener features;
+  private final Features features;
 
   @Activate
-  public StrandedTablesCheck(@Reference NameRegistry registry, @Reference ControlPlane control) {
+  public StrandedTablesCheck(@Reference NameRegistry registry, @Reference Features features) {
     inventory = new Inventory(registry.backends(), registry);
-    features = control.lifecycle().listeners();
+    this.features = features;
   }
 
   @Override
   public Result execute() {
     String warnings;
     try {
-      // The inventory omits the tables that have an intent.
       warnings =
-          inventory.find(table -> table.serving().filter(this::isStranded).isPresent()).stream()
+          findStranded().stream()
               .map(table -> warning(table.serving().orElseThrow().definition()))
               .collect(Collectors.joining(" "));
     } catch (StorageException | ServiceException e) {
@@ -47,22 +52,27 @@ public final class StrandedTablesCheck implements HealthCheck {
         : new Result(Result.Status.WARN, warnings);
   }
 
-  private boolean isStranded(LocatedTable table) {
-    TableDefinition definition = table.definition();
-    boolean needsJob = definition.status() == TableStatus.CREATING && definition.dueAt() == null;
-    return table.isSealed() || (needsJob && !hasJob(table));
+  private List<TableCopies> findStranded() {
+    // The inventory omits the tables that have an intent.
+    Set<TableCopies> suspects =
+        new HashSet<>(
+            inventory.find(
+                table -> table.serving().filter(StrandedTablesCheck::needsWork).isPresent()));
+    if (suspects.isEmpty()) {
+      return List.of();
+    }
+    for (Feature feature : features.all()) {
+      Set<TableId> busy = feature.tablesWithJobs();
+      suspects.removeIf(table -> busy.contains(table.requireRegistration().table()));
+    }
+    // Look again, because a job may have finished its table before the jobs were read.
+    return inventory.find(suspects::contains);
   }
 
-  private boolean hasJob(LocatedTable table) {
-    try {
-      features.requireUnused(TableFinder.toInfo(table));
-      return false;
-    } catch (ServiceException e) {
-      if (e.type() != ErrorType.RESOURCE_IN_USE) {
-        throw e;
-      }
-      return true;
-    }
+  private static boolean needsWork(LocatedTable table) {
+    TableDefinition definition = table.definition();
+    return table.isSealed()
+        || (definition.status() == TableStatus.CREATING && definition.dueAt() == null);
   }
 
   private static String warning(TableDefinition table) {
