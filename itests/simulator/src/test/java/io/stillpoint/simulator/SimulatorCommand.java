@@ -147,7 +147,10 @@ public final class SimulatorCommand implements Callable<Integer> {
     out().println("Repeat it with: " + spec.name() + " " + shrunken);
   }
 
+  /** Returns the broken rule, or else the place that has thrown. */
   private static Object kindOf(Throwable failure) {
-    return failure instanceof Violation violation ? violation.rule() : failure.getClass();
+    return failure instanceof Violation violation
+        ? violation.rule()
+        : Stream.of(failure.getStackTrace()).findFirst();
   }
 }

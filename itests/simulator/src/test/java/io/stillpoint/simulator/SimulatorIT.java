@@ -1,10 +1,12 @@
 package io.stillpoint.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.simulator.step.Action;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -39,15 +41,19 @@ class SimulatorIT {
     }
   }
 
-  private static void assertPasses(String... arguments) throws Exception {
+  private static String assertPasses(String... arguments) throws Exception {
     Run run = Run.of(SIMULATOR, arguments);
     System.out.print(run.output());
     assertEquals(0, run.status(), run.output());
+    return run.output();
   }
 
   @Test
   void passesFixedSeeds() throws Exception {
-    assertPasses(FIXED_SEEDS, "--report");
+    String report = assertPasses(FIXED_SEEDS, "--report");
+    for (Action command : Action.of(Action.Actor.OPERATOR)) {
+      assertFalse(report.contains("| " + command + " | 0 |"), command + " has never succeeded");
+    }
   }
 
   @Test
@@ -88,7 +94,8 @@ class SimulatorIT {
   @Test
   @Tag("SIM-2")
   void shrinksFailureToStepsThatRepeatIt(@TempDir Path folder) throws Exception {
-    Simulator defective = new Simulator(Optional.of(UndoneFix.LATEST_BY_CLOCK.compile(folder)));
+    Simulator defective =
+        new Simulator(Optional.of(SimulatorMutant.LATEST_BY_CLOCK.compile(folder)));
     String steps = "GET:1,CLOCK_AHEAD:15,WAIT:1,WRITE:1,TRANSACT:2,SCAN:1";
     String output = Run.of(defective, "1-20", "--steps=" + steps).output();
     Matcher repeat = Pattern.compile("Repeat it with: \\S+ (\\d+) (--steps=(.*))").matcher(output);
@@ -100,18 +107,19 @@ class SimulatorIT {
 
   @ParameterizedTest
   @EnumSource
-  void compilesUndoneFix(UndoneFix fix, @TempDir Path folder) throws Exception {
-    assertTrue(Files.isDirectory(fix.compile(folder)));
+  void compilesMutant(SimulatorMutant mutant, @TempDir Path folder) throws Exception {
+    assertTrue(Files.isDirectory(mutant.compile(folder)));
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag("SIM-2")
   @Tag("simulator")
-  void findsUndoneFix(UndoneFix fix, @TempDir Path folder) throws Exception {
+  void findsMutant(SimulatorMutant mutant, @TempDir Path folder) throws Exception {
     String output =
-        Run.of(new Simulator(Optional.of(fix.compile(folder))), "1-3000", "--no-shrink").output();
-    System.out.print(fix + ": " + output);
+        Run.of(new Simulator(Optional.of(mutant.compile(folder))), "1-3000", "--no-shrink")
+            .output();
+    System.out.print(mutant + ": " + output);
     Matcher failed = Pattern.compile("Seed (\\d+) failed").matcher(output);
     assertTrue(failed.find(), output);
     assertPasses(failed.group(1));

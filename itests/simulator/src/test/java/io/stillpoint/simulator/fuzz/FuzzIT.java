@@ -7,13 +7,14 @@ import io.stillpoint.api.bytes.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Requires that no input causes a 500, a hang, or an allocation beyond a small heap. Outside a soak
- * it runs only the samples, which include the inputs that once failed.
+ * it runs only the samples, and the inputs that once failed.
  */
 @Tag("SIM-3")
 @Tag("fuzz")
@@ -37,7 +38,8 @@ class FuzzIT {
   void findsNoDefect(FuzzTarget target) throws Exception {
     Path folder = Path.of("target", "fuzz", target.name()).toAbsolutePath();
     Path corpus = Files.createDirectories(folder.resolve("corpus"));
-    for (Bytes sample : target.samples()) {
+    for (Bytes sample :
+        Stream.concat(target.samples().stream(), Samples.findings(target).stream()).toList()) {
       Files.write(corpus.resolve(sample.sha256().hex()), sample.array());
     }
     Path log = folder.resolve("jazzer.log");
@@ -46,6 +48,7 @@ class FuzzIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=" + (SECONDS == 0 ? 1 : 4),
                 "-cp",
                 System.getProperty("java.class.path"),
                 "com.code_intelligence.jazzer.Jazzer",

@@ -248,7 +248,7 @@ public final class Kernel {
   }
 
   /** Lets time pass while nothing runs, as on suspended machines. */
-  public void leap(Duration duration) {
+  public void advance(Duration duration) {
     nanos += duration.toNanos();
   }
 

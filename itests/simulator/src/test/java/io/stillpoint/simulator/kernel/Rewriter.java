@@ -1,11 +1,14 @@
 package io.stillpoint.simulator.kernel;
 
 import java.lang.reflect.Method;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -32,6 +35,10 @@ import org.objectweb.asm.tree.VarInsnNode;
 final class Rewriter {
   private static final String POOL = Type.getInternalName(ThreadPoolExecutor.class);
   private static final String SIMULATED_POOL = Type.getInternalName(SimulatedExecutor.class);
+
+  private static final Set<String> UNSEEDED =
+      Set.of(
+          Type.getInternalName(ThreadLocalRandom.class), Type.getInternalName(SecureRandom.class));
 
   /** The substitute for the overloads of {@code of}, by their class. */
   private static final Map<String, String> FACTORIES =
@@ -77,6 +84,7 @@ final class Rewriter {
       for (AbstractInsnNode instruction : method.instructions.toArray()) {
         rewrite(method.instructions, instruction);
       }
+      requireSeededRandomness(type, method);
       if ((method.access & Opcodes.ACC_SYNCHRONIZED) != 0) {
         useSimulatedMonitor(type, method);
       }
@@ -84,6 +92,22 @@ final class Rewriter {
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
     type.accept(writer);
     return writer.toByteArray();
+  }
+
+  /**
+   * Static initializers are exempt, because a substitute there would run for the first seed only.
+   */
+  private static void requireSeededRandomness(ClassNode type, MethodNode method) {
+    for (AbstractInsnNode instruction : method.instructions) {
+      if (instruction instanceof MethodInsnNode call
+          && UNSEEDED.contains(call.owner)
+          && call.name.startsWith("next")
+          && !method.name.equals("<clinit>")) {
+        throw new LinkageError(
+            "%s needs a substitute for %s.%s%s"
+                .formatted(type.name, call.owner, call.name, call.desc));
+      }
+    }
   }
 
   private void rewrite(InsnList code, AbstractInsnNode instruction) {

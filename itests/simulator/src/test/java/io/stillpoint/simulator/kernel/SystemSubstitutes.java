@@ -90,6 +90,11 @@ public final class SystemSubstitutes {
     return random().nextLong(bound);
   }
 
+  @Replaces(ThreadLocalRandom.class)
+  public static long nextLong(Random original, long from, long to) {
+    return random().nextLong(from, to);
+  }
+
   @Replaces(Runtime.class)
   public static int availableProcessors(Runtime runtime) {
     return 2;

@@ -4,6 +4,7 @@ import io.stillpoint.simulator.world.Instance;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +12,7 @@ import java.util.Set;
 /** A table that serves. The steps update these facts; times are true times since the run began. */
 public final class LiveTable implements Table {
   public final TableName name;
-  public final History history;
+  public final TableVersions versions;
 
   /** When its history begins: at its creation, or its last recovery. */
   public final Duration since;
@@ -41,11 +42,26 @@ public final class LiveTable implements Table {
 
   public Optional<PagedRead> slowScan = Optional.empty();
 
+  /** The expiring items that it must keep until a time, by their IDs. */
+  public final Map<Long, Duration> unexpired = new HashMap<>();
+
+  /** Where it is, unless a swap has been requested since the last audit. */
+  public Optional<Instance> location = Optional.empty();
+
+  /** Whether its last swap command was an acknowledged {@code swap:finish}. */
+  public boolean swapMustEnd;
+
   public LiveTable(TableName name, Items items, Duration now) {
     this.name = name;
-    history = new History(items, now);
+    versions = new TableVersions(items, now);
     since = now;
     reconfigured = now;
+  }
+
+  public void forgetPlacement() {
+    location = Optional.empty();
+    destination = Optional.empty();
+    swapMustEnd = false;
   }
 
   /** Returns whether a setting is known to be on. */

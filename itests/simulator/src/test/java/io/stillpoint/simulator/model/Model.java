@@ -1,11 +1,13 @@
 package io.stillpoint.simulator.model;
 
+import io.stillpoint.simulator.world.Instance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What one deployment has told its clients and operators. It uses no code of the server. */
 public final class Model {
@@ -24,16 +26,27 @@ public final class Model {
 
   public final List<String> activeKeys = new ArrayList<>();
 
+  /** The instance with the metadata store, if that is known. */
+  public Optional<Instance> home = Optional.empty();
+
+  /** Every table that has served, including the deleted ones. */
+  public final List<LiveTable> allTables = new ArrayList<>();
+
   public record StartedBackup(LiveTable table, Duration requested) {}
 
   /** A complete backup, with the items and settings that a restore must give. */
   public record Backup(
-      String id, String account, Promise promise, Map<Setting, Boolean> settings) {}
+      String id, String account, ExpectedItems expected, Map<Setting, Boolean> settings) {}
 
   /** Records that a table was requested under a free name. */
   public void add(TableName name, Table table) {
-    usedNames.add(name);
+    recordUseOf(name);
     tables.put(name, table);
+  }
+
+  /** Records that one more table has had a name. */
+  public void recordUseOf(TableName name) {
+    usedNames.add(name);
   }
 
   public boolean wasUsed(TableName name) {

@@ -1,6 +1,6 @@
 package io.stillpoint.simulator.model;
 
-import io.stillpoint.simulator.model.History.ItemChange;
+import io.stillpoint.simulator.model.TableVersions.ItemChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,8 +37,8 @@ public record StreamConsumer(
   }
 
   /** Checks a consumer that has reached the end of each shard. */
-  public void requireComplete(History history) {
-    List<List<ItemChange>> lines = history.changesSince(since);
+  public void requireComplete(TableVersions versions) {
+    List<List<ItemChange>> lines = versions.changesSince(since);
     Violation.require(
         lines.stream().anyMatch(this::endsWith),
         Violation.Rule.STREAM,
@@ -46,6 +46,19 @@ public record StreamConsumer(
         arn,
         received,
         lines);
+  }
+
+  /** Checks a stream that is no older than the table's first known version. */
+  public void requireNothingInvented(TableVersions versions) {
+    boolean happened =
+        versions.changesSince(Duration.ZERO).stream().anyMatch(line -> line.containsAll(received));
+    Violation.require(
+        happened, Violation.Rule.STREAM, "%s gave a change that never happened: %s", arn, received);
+  }
+
+  /** Returns this consumer after the stream has accepted its checkpoints. */
+  public StreamConsumer resumed() {
+    return new StreamConsumer(arn, since, checkpoints, received, false);
   }
 
   private boolean endsWith(List<ItemChange> owed) {

@@ -9,10 +9,15 @@ public sealed interface Table permits LiveTable, Table.Creating, Table.Migrating
   /**
    * It was requested by CreateTable or a restore, and has not been seen ACTIVE.
    *
-   * @param acknowledged whether it must appear, unless a job reports its failure
+   * @param acknowledged whether it must appear, unless its job reports a failure
+   * @param job the ID of the acknowledged restore that fills it
    * @param settings those that it must have
    */
-  record Creating(boolean acknowledged, Promise promise, Map<Setting, Boolean> settings)
+  record Creating(
+      boolean acknowledged,
+      Optional<String> job,
+      ExpectedItems expected,
+      Map<Setting, Boolean> settings)
       implements Table {}
 
   /**

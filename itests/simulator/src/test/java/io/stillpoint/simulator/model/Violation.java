@@ -12,7 +12,7 @@ public final class Violation extends AssertionError {
     STREAM,
     /** A restore, migration or recovery has the data that it was to have. */
     COPY,
-    /** A command that succeeded has had its effect, and one that was refused has had none. */
+    /** Acknowledged commands take effect, and refused DynamoDB requests do not. */
     EFFECT,
     /** A loss of acknowledged writes is reported. */
     SILENT_LOSS,

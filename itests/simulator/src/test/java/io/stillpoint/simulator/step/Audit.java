@@ -23,9 +23,10 @@ import java.util.stream.IntStream;
 record Audit(Simulation simulation, Site site) {
   void run() {
     List<TableName> listed = listTables(site);
-    List<JobSummary> failedJobs =
+    List<String> failedJobs =
         site.call(Jobs.class, Jobs::list).require().stream()
             .filter(job -> job.stage() == JobState.Stage.FAILED)
+            .map(JobSummary::id)
             .toList();
     listed.forEach(
         name ->
@@ -43,7 +44,7 @@ record Audit(Simulation simulation, Site site) {
     }
     for (String id : site.model.startedBackups.keySet()) {
       Violation.require(
-          failedJobs.stream().anyMatch(job -> job.id().equals(id)),
+          failedJobs.contains(id),
           Rule.EFFECT,
           "The backup %s has neither completed nor failed",
           id);
@@ -54,6 +55,7 @@ record Audit(Simulation simulation, Site site) {
       Violation.require(result.mismatches() == 0, Rule.INDEX, "A verification found %s", result);
     }
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditKeys);
+    site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditHome);
   }
 
   static List<TableName> listTables(Site site) {
@@ -67,13 +69,13 @@ record Audit(Simulation simulation, Site site) {
     return names;
   }
 
-  private void auditAbsent(TableName name, List<JobSummary> failedJobs) {
+  private void auditAbsent(TableName name, List<String> failedJobs) {
     Table table = site.model.tables.remove(name);
-    boolean failed =
-        failedJobs.stream().anyMatch(job -> name.equals(new TableName(job.account(), job.table())));
     boolean mustExist =
         table instanceof LiveTable
-            || (table instanceof Table.Creating creating && creating.acknowledged() && !failed)
+            || (table instanceof Table.Creating creating
+                && creating.acknowledged()
+                && creating.job().filter(failedJobs::contains).isEmpty())
             || (table instanceof Table.Migrating migrating && migrating.acknowledged());
     Violation.require(!mustExist, Rule.EFFECT, "%s is missing", name);
   }
@@ -133,7 +135,14 @@ record Audit(Simulation simulation, Site site) {
         "%s is still on %s",
         table,
         serving);
-    table.destination = Optional.empty();
+    boolean ended = swaps.stream().allMatch(swap -> swap.state() == SwapSummary.State.ENDED);
+    Violation.require(
+        ended || explained || !table.swapMustEnd,
+        Rule.EFFECT,
+        "The swap of %s has not ended",
+        table);
+    table.forgetPlacement();
+    table.location = Optional.of(serving);
     table.instances.clear();
     table.instances.add(serving);
     swaps.stream()
@@ -144,6 +153,15 @@ record Audit(Simulation simulation, Site site) {
   private void auditData(LiveTable table) {
     Clients clients = new Clients(simulation, site);
     clients.scan(table).require();
+    table.unexpired.values().removeIf(until -> until.compareTo(simulation.now()) < 0);
+    for (long id : table.unexpired.keySet()) {
+      Violation.require(
+          clients.hasExpiring(table, id).require(),
+          Rule.ITEMS,
+          "Item %d of %s has expired early",
+          id,
+          table);
+    }
     if (table.has(Setting.INDEX)) {
       IntStream.range(0, Schema.INDEX_KEYS)
           .forEach(key -> clients.queryIndex(table, key).require());

@@ -4,10 +4,10 @@ import io.stillpoint.backup.admin.BackupSummary;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.simulator.kernel.SimulatedProcess;
+import io.stillpoint.simulator.model.ExpectedItems;
 import io.stillpoint.simulator.model.Items;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Model;
-import io.stillpoint.simulator.model.Promise;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.Table;
 import io.stillpoint.simulator.model.TableName;
@@ -62,15 +62,15 @@ record BackupCommands(Simulation simulation, Site site) {
   private void complete(BackupSummary backup) {
     Model.StartedBackup started = site.model.startedBackups.remove(backup.id());
     LiveTable table = started.table();
-    List<Items> versions = table.history.between(started.requested(), simulation.now());
+    List<Items> versions = table.versions.between(started.requested(), simulation.now());
     String subject = "The backup " + backup.id();
-    Promise promise =
+    ExpectedItems expected =
         backup.consistency().orElseThrow() == BackupSummary.Consistency.SNAPSHOT
-            ? Promise.oneOf(subject, versions)
-            : Promise.mixOf(subject, versions);
+            ? ExpectedItems.oneOf(subject, versions)
+            : ExpectedItems.mixOf(subject, versions);
     site.model.backups.add(
         new Model.Backup(
-            backup.id(), backup.account(), promise, restoredSettings(table, started.requested())));
+            backup.id(), backup.account(), expected, restoredSettings(table, started.requested())));
     table.backedUp = Optional.of(started.requested());
   }
 
@@ -92,25 +92,25 @@ record BackupCommands(Simulation simulation, Site site) {
                 simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
   }
 
-  Reply<?> restore(Model.Backup backup, TableName target) {
+  Reply<String> restore(Model.Backup backup, TableName target) {
     String instance = simulation.anyInstance().toString();
-    Reply<?> reply =
+    Reply<String> reply =
         simulation.command(
             "backup:restore %s %s --on %s".formatted(backup.id(), target, instance),
             () ->
                 site.call(
                     Backups.class,
                     backups -> backups.restore(backup.id(), target.name(), instance)));
-    expect(target, reply, backup.promise(), backup.settings());
+    expect(target, reply, backup.expected(), backup.settings());
     return reply;
   }
 
-  Reply<?> restoreLatest(LiveTable table, TableName target) {
+  Reply<String> restoreLatest(LiveTable table, TableName target) {
     Duration oldest = table.archived.orElseThrow();
     if (!simulation.faults.hadWrongClock()) {
       oldest = Collections.max(List.of(oldest, simulation.now().minus(MAX_LAG)));
     }
-    return restoreArchive(table, target, null, table.history.between(oldest, simulation.now()));
+    return restoreArchive(table, target, null, table.versions.between(oldest, simulation.now()));
   }
 
   /** Times are only as exact as the clocks, so this is left out once a clock has been wrong. */
@@ -126,18 +126,18 @@ record BackupCommands(Simulation simulation, Site site) {
           table,
           target,
           SimulatedProcess.START.plus(time),
-          table.history.between(time.minus(PRECISION), newest));
+          table.versions.between(time.minus(PRECISION), newest));
     }
   }
 
   /** Restores to a time, or to the latest if that is null. */
-  private Reply<?> restoreArchive(
+  private Reply<String> restoreArchive(
       LiveTable table, TableName target, Instant time, List<Items> versions) {
     String instance = simulation.anyInstance().toString();
     String command =
         "backup:restore %s %s --time %s --on %s"
             .formatted(table, target, Objects.toString(time, "latest"), instance);
-    Reply<?> reply =
+    Reply<String> reply =
         simulation.command(
             command,
             () ->
@@ -154,7 +154,7 @@ record BackupCommands(Simulation simulation, Site site) {
     expect(
         target,
         reply,
-        Promise.oneOf("The result of " + command, versions),
+        ExpectedItems.oneOf("The result of " + command, versions),
         restoredSettings(table, simulation.now()));
     return reply;
   }
@@ -164,21 +164,53 @@ record BackupCommands(Simulation simulation, Site site) {
     if (site.model.liveTables().size() == site.model.tables.size()) {
       var request =
           new DisasterRecovery.Request(site.deployment.store().lastDeployment(), null, null, true);
-      simulation.command(
-          "backup:restore --all --deleted",
-          () -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
+      Reply<DisasterRecovery.Plan> reply =
+          simulation.command(
+              "backup:restore --all --deleted",
+              () -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
+      List<DisasterRecovery.TableStep> steps =
+          reply.succeeded() ? reply.value().tables() : List.of();
       simulation
           .freeNames()
           .filter(site.model::wasUsed)
           .toList()
-          .forEach(name -> site.model.add(name, new Table.Creating(false, Promise.NONE, Map.of())));
+          .forEach(name -> expectEarlierTable(name, steps));
     }
   }
 
+  private void expectEarlierTable(TableName name, List<DisasterRecovery.TableStep> steps) {
+    Optional<String> job =
+        steps.stream()
+            .filter(
+                step ->
+                    step.action() == DisasterRecovery.Action.RESTORING
+                        && name.equals(new TableName(step.account(), step.table())))
+            .map(DisasterRecovery.TableStep::job)
+            .findAny();
+    List<Items> versions =
+        site.model.allTables.stream()
+            .filter(table -> table.name.equals(name))
+            .flatMap(table -> table.versions.between(Duration.ZERO, simulation.now()).stream())
+            .toList();
+    site.model.add(
+        name,
+        new Table.Creating(
+            job.isPresent(),
+            job,
+            ExpectedItems.mixOf("The undeleted table " + name, versions),
+            Map.of()));
+  }
+
   private void expect(
-      TableName target, Reply<?> reply, Promise promise, Map<Setting, Boolean> settings) {
+      TableName target,
+      Reply<String> reply,
+      ExpectedItems expected,
+      Map<Setting, Boolean> settings) {
     if (reply.mayHaveApplied()) {
-      site.model.add(target, new Table.Creating(reply.succeeded(), promise, settings));
+      site.model.add(
+          target,
+          new Table.Creating(
+              reply.succeeded(), Optional.ofNullable(reply.value()), expected, settings));
     }
   }
 }

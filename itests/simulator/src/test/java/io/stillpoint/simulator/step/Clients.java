@@ -1,13 +1,13 @@
 package io.stillpoint.simulator.step;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stillpoint.simulator.kernel.SimulatedProcess;
-import io.stillpoint.simulator.model.History;
+import io.stillpoint.simulator.model.ExpectedItems;
 import io.stillpoint.simulator.model.Items;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.PagedRead;
-import io.stillpoint.simulator.model.Promise;
+import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.model.TableVersions;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.model.Violation.Rule;
 import java.time.Duration;
@@ -24,6 +24,8 @@ import java.util.function.Supplier;
 record Clients(Simulation simulation, Site site) {
   /** Each unknown outcome doubles the lines of a history, so beyond this a client reads instead. */
   private static final int MAX_LINES = 16;
+
+  private static final Duration EXTENDED_LIFE = Duration.ofHours(20);
 
   private int anyKey() {
     return simulation.random().nextInt(Items.KEYS);
@@ -56,7 +58,7 @@ record Clients(Simulation simulation, Site site) {
   private long guess(LiveTable table, int key) {
     return simulation.oneIn(4)
         ? Items.ABSENT
-        : simulation.pick(table.history.current()).orElseThrow().get(key);
+        : simulation.pick(table.versions.current()).orElseThrow().get(key);
   }
 
   /** Puts several items in a transaction, which depends on another item. */
@@ -112,19 +114,19 @@ record Clients(Simulation simulation, Site site) {
       Predicate<Items> condition,
       Map<Integer, Long> changes,
       Supplier<Reply<JsonNode>> request) {
-    if (table.history.current().size() > MAX_LINES && !scan(table).succeeded()) {
-      return Reply.failed(Reply.Outcome.UNAVAILABLE, "It was not sent.");
+    if (table.versions.current().size() > MAX_LINES && !scan(table).succeeded()) {
+      return Reply.failed(Reply.Outcome.NOT_SENT, "");
     }
     Duration sent = simulation.now();
     Reply<JsonNode> reply = request.get();
     simulation.log("write %s to %s: %s", changes, table, reply);
-    var write = new History.Write(condition, changes, sent, simulation.now());
+    var write = new TableVersions.Write(condition, changes, sent, simulation.now());
     if (reply.succeeded()) {
-      table.history.applied(write);
+      table.versions.applied(write);
     } else if (reply.mayHaveApplied()) {
-      table.history.maybeApplied(write);
+      table.versions.maybeApplied(write);
     } else if (reply.isRejectedAs("ConditionalCheckFailed")) {
-      table.history.observe(condition.negate(), Rule.ITEMS, "The condition failed");
+      table.versions.observe(condition.negate(), Rule.ITEMS, "The condition failed");
     } else {
       requireNotRejected(table, reply);
     }
@@ -140,25 +142,47 @@ record Clients(Simulation simulation, Site site) {
         reply.error());
   }
 
+  /** Puts an item that expires about now, and half of the time extends its life by hours. */
   void putExpiring(LiveTable table) {
-    Instant expiry =
-        SimulatedProcess.START
-            .plus(simulation.now())
-            .plusSeconds(simulation.random().nextInt(-5, 5));
-    simulation.log(
-        "put an expiring item in %s: %s",
-        table,
-        site.request(table.name, "PutItem", Schema.expiringItem(simulation.nextValue(), expiry)));
+    long id = simulation.nextValue();
+    boolean ttlIsOff =
+        !table.has(Setting.TTL)
+            && simulation.hasSettledBetween(table.reconfigured, simulation.now());
+    if (!putExpiring(table, id, Duration.ofSeconds(simulation.random().nextInt(-5, 5)))) {
+      return;
+    }
+    boolean extended = simulation.oneIn(2) && putExpiring(table, id, EXTENDED_LIFE);
+    if (extended || ttlIsOff) {
+      // The other half is for wrong clocks.
+      table.unexpired.put(id, simulation.now().plus(EXTENDED_LIFE.dividedBy(2)));
+    }
   }
 
-  Reply<Integer> countExpiring(LiveTable table) {
+  private boolean putExpiring(LiveTable table, long id, Duration life) {
+    Reply<?> reply =
+        site.request(table.name, "PutItem", Schema.expiringItem(id, Instant.now().plus(life)));
+    simulation.log("put an item in %s that expires in %s: %s", table, life, reply);
+    return reply.succeeded();
+  }
+
+  Reply<Integer> countExpired(LiveTable table) {
+    String values =
+        "{':h':{'S':'%s'},':now':%s}"
+            .formatted(Schema.EXPIRING, Schema.number(Instant.now().getEpochSecond()));
     return site.request(
             table.name,
             "Query",
-            "'KeyConditionExpression':'h = :h','ExpressionAttributeValues':{':h':{'S':'"
-                + Schema.EXPIRING
-                + "'}}")
+            "'KeyConditionExpression':'h = :h','FilterExpression':'e < :now','ExpressionAttributeValues':"
+                + values)
         .map(page -> page.get("Count").asInt());
+  }
+
+  Reply<Boolean> hasExpiring(LiveTable table, long id) {
+    return site.request(
+            table.name,
+            "GetItem",
+            "'Key':{'h':{'S':'%s'},'r':%s}".formatted(Schema.EXPIRING, Schema.number(id)))
+        .map(json -> json.has("Item"));
   }
 
   void get(LiveTable table) {
@@ -170,7 +194,7 @@ record Clients(Simulation simulation, Site site) {
     requireNotRejected(table, reply);
     reply.ifSucceeded(
         value ->
-            table.history.observe(
+            table.versions.observe(
                 items -> items.get(key) == value,
                 Rule.ITEMS,
                 "Key " + key + " of " + table + " is " + value));
@@ -181,7 +205,7 @@ record Clients(Simulation simulation, Site site) {
     Reply<Items> reply = readAll(table.name);
     reply.ifSucceeded(
         items ->
-            table.history.observe(
+            table.versions.observe(
                 items::equals, Rule.ITEMS, "A scan of " + table + " gave " + items));
     return reply;
   }
@@ -201,7 +225,7 @@ record Clients(Simulation simulation, Site site) {
                 + "}");
     reply.ifSucceeded(
         found ->
-            table.history.observe(
+            table.versions.observe(
                 items -> items.where(value -> value % Schema.INDEX_KEYS == indexKey).equals(found),
                 Rule.INDEX,
                 "Index key " + indexKey + " of " + table + " has " + found));
@@ -217,8 +241,8 @@ record Clients(Simulation simulation, Site site) {
     table.slowScan =
         complete || more.outcome() == Reply.Outcome.REJECTED ? Optional.empty() : Optional.of(scan);
     if (complete) {
-      Promise.mixOf(
-              "A slow scan of " + table, table.history.between(scan.started, simulation.now()))
+      ExpectedItems.mixOf(
+              "A slow scan of " + table, table.versions.between(scan.started, simulation.now()))
           .check(scan.items());
     }
   }

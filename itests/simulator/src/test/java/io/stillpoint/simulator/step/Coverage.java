@@ -31,7 +31,7 @@ public final class Coverage {
 
   public String summary() {
     int pairs = Action.of(Action.Actor.OPERATOR).size() * Fault.values().length;
-    return "%d faults in %d simulated days; %d of %d pairs of a command and a fault overlapped"
+    return "The others had %d faults in %d simulated days; %d of %d pairs of a command and a fault overlapped"
         .formatted(faults, simulated.toDays(), overlaps.size(), pairs);
   }
 

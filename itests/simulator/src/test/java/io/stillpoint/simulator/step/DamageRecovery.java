@@ -2,9 +2,9 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.simulator.model.ExpectedItems;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Model;
-import io.stillpoint.simulator.model.Promise;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
@@ -52,12 +52,15 @@ final class DamageRecovery {
   }
 
   private void restoreAll(String deploymentId) {
-    boolean onlyInstance = damage instanceof Damage.LostInstance;
-    var unnamed = new DisasterRecovery.Request(null, null, null, onlyInstance);
+    // The tables of a lost instance have been forgotten, and so count as deleted.
+    boolean includeDeleted = damage instanceof Damage.LostInstance;
+    var unnamed = new DisasterRecovery.Request(null, null, null, includeDeleted);
     boolean needsName =
         !site.call(DisasterRecovery.class, recovery -> recovery.plan(unnamed)).succeeded();
     var request =
-        needsName ? new DisasterRecovery.Request(deploymentId, null, null, onlyInstance) : unnamed;
+        needsName
+            ? new DisasterRecovery.Request(deploymentId, null, null, includeDeleted)
+            : unnamed;
     tryDuringFault(() -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
     plan =
         site.call(DisasterRecovery.class, recovery -> recovery.start(request)).require().tables();
@@ -73,7 +76,7 @@ final class DamageRecovery {
   /** The guides say that a command can be repeated after any interruption. */
   private void tryDuringFault(Runnable commands) {
     if (simulation.oneIn(2)) {
-      simulation.faults.arm(simulation.pick(Fault.PASSING).orElseThrow());
+      simulation.faults.arm(simulation.pick(Fault.TEMPORARY).orElseThrow());
       commands.run();
       simulation.sleep(Duration.ofSeconds(2));
       simulation.faults.endAll();
@@ -92,15 +95,19 @@ final class DamageRecovery {
     List<TableName> listed = Audit.listTables(site);
     model.tables.clear();
     model.startedBackups.clear();
-    model.activeKeys.clear();
-    model.revokedKeys.values().removeIf(revoked -> !isSettled(revoked));
+    if (mayHaveHitHome()) {
+      model.home = Optional.empty();
+      model.activeKeys.clear();
+      model.revokedKeys.values().removeIf(revoked -> !hasSettledSince(revoked));
+    }
     for (LiveTable table : before) {
       if (isAffected(table)) {
         surveyAffected(table, listed.contains(table.name));
       } else {
-        table.destination = Optional.empty();
+        table.forgetPlacement();
+        table.unexpired.clear();
         table.restorableFrom = Optional.empty();
-        if (!isSettled(table.reconfigured)) {
+        if (!hasSettledSince(table.reconfigured)) {
           // The metadata store may have lost an update that was acknowledged as pending.
           table.settings.clear();
         }
@@ -109,18 +116,23 @@ final class DamageRecovery {
     }
     listed.stream()
         .filter(name -> !model.tables.containsKey(name))
-        .forEach(name -> model.add(name, adopt(name, Promise.NONE, Map.of())));
+        .forEach(name -> model.add(name, adopt(name, ExpectedItems.NONE, Map.of())));
   }
 
-  private boolean isSettled(Duration time) {
+  private boolean hasSettledSince(Duration time) {
     return simulation.hasSettledBetween(time, simulation.now());
+  }
+
+  private boolean mayHaveHitHome() {
+    return damage instanceof Damage.LostDeployment
+        || (damage instanceof Damage.Rollback rollback
+            && simulation.faults.mayBeHome(rollback.instance()));
   }
 
   private boolean isAffected(LiveTable table) {
     if (damage instanceof Damage.Rollback rollback) {
       // A restored name registry can give the name back to an earlier table.
-      boolean mayLoseName =
-          simulation.faults.mayBeHome(rollback.instance()) && site.model.wasReused(table.name);
+      boolean mayLoseName = mayHaveHitHome() && site.model.wasReused(table.name);
       return mayLoseName || table.instances.contains(rollback.instance());
     }
     return !(damage instanceof Damage.LostInstance lost)
@@ -135,20 +147,20 @@ final class DamageRecovery {
       requireLossReported(table);
       return;
     }
-    Promise promise =
+    ExpectedItems expected =
         saved
             .map(
                 time ->
-                    Promise.mixOf(
+                    ExpectedItems.mixOf(
                         "The recovered table " + table,
-                        table.history.between(time, simulation.now())))
-            .orElse(Promise.NONE);
+                        table.versions.between(time, simulation.now())))
+            .orElse(ExpectedItems.NONE);
     boolean keepsSettings =
         saved.isPresent()
             && damage instanceof Damage.LostDeployment
-            && isSettled(table.reconfigured);
-    LiveTable recovered = adopt(table.name, promise, keepsSettings ? table.settings : Map.of());
-    if (!table.history.current().containsAll(recovered.history.current())) {
+            && hasSettledSince(table.reconfigured);
+    LiveTable recovered = adopt(table.name, expected, keepsSettings ? table.settings : Map.of());
+    if (!table.versions.current().containsAll(recovered.versions.current())) {
       requireLossReported(table);
     }
     if (damage instanceof Damage.Rollback) {
@@ -163,7 +175,7 @@ final class DamageRecovery {
               .filter(consumer -> consumer.arn().equals(stream))
               .map(consumer -> consumer.afterRollback(simulation.now()));
     } else {
-      site.model.add(table.name, recovered);
+      site.model.recordUseOf(table.name);
     }
   }
 
@@ -173,7 +185,7 @@ final class DamageRecovery {
     boolean restored =
         damage instanceof Damage.LostDeployment
             || (damage instanceof Damage.LostInstance && table.instances.size() == 1);
-    return restored && isSettled(table.since)
+    return restored && hasSettledSince(table.since)
         ? Stream.concat(table.archived.stream(), table.backedUp.stream())
             .max(Comparator.naturalOrder())
         : Optional.empty();
@@ -196,16 +208,16 @@ final class DamageRecovery {
     // A rollback to a time after the last stamp goes unnoticed.
     boolean noticeable =
         damage instanceof Damage.Rollback rollback
-            ? isSettled(rollback.dumped())
+            ? hasSettledSince(rollback.dumped())
             : damage instanceof Damage.LostInstance;
     Violation.require(
-        !noticeable || operator.wasToldOfLoss(),
+        !noticeable || operator.wasToldOfLoss(table),
         Rule.SILENT_LOSS,
         "%s has lost writes without a warning",
         table);
   }
 
-  private LiveTable adopt(TableName name, Promise promise, Map<Setting, Boolean> settings) {
-    return new TableCommands(simulation, site).adopt(name, promise, settings).require();
+  private LiveTable adopt(TableName name, ExpectedItems expected, Map<Setting, Boolean> settings) {
+    return new TableCommands(simulation, site).adopt(name, expected, settings).require();
   }
 }

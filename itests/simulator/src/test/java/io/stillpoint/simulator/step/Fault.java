@@ -1,6 +1,5 @@
 package io.stillpoint.simulator.step;
 
-import java.util.EnumSet;
 import java.util.List;
 
 /** The kinds of faults. A step arms one, and it strikes at one of the servers' next calls. */
@@ -24,7 +23,17 @@ public enum Fault implements StepKind {
   LOST_DEPLOYMENT(1);
 
   /** The faults that end by themselves and need no settings to change. */
-  static final List<Fault> PASSING = List.copyOf(EnumSet.range(CRASH, CLOCK_BEHIND));
+  static final List<Fault> TEMPORARY =
+      List.of(
+          CRASH,
+          PAUSE,
+          FAILED_COMMITS,
+          UNKNOWN_COMMITS,
+          READ_ONLY,
+          UNREACHABLE,
+          FAILING_STORE,
+          CLOCK_AHEAD,
+          CLOCK_BEHIND);
 
   private final int weight;
 

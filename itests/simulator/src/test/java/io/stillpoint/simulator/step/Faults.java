@@ -73,7 +73,7 @@ final class Faults {
   }
 
   /** Runs before and after each call of a server. */
-  void onStep(Server caller, Object destination) {
+  void onCall(Server caller, Object destination) {
     calls++;
     for (Armed each : List.copyOf(armed)) {
       if (each.atCall() < calls && damage.isEmpty()) {
@@ -141,11 +141,11 @@ final class Faults {
   private void stepClocks(Armed fault, Server caller, Duration error) {
     List<Server> servers = oneOrAll(fault, caller);
     firstWrongClock = Optional.of(firstWrongClock.orElse(simulation.now()));
-    servers.forEach(server -> server.setClockError(error));
+    servers.forEach(server -> server.shiftClock(error));
     begin(
         fault,
         error.toSeconds() + " s on " + servers,
-        () -> servers.forEach(server -> server.setClockError(Duration.ZERO)));
+        () -> servers.forEach(server -> server.shiftClock(error.negated())));
   }
 
   /**
@@ -208,7 +208,7 @@ final class Faults {
   }
 
   private void destroy(Armed fault, Damage done) {
-    simulation.log("FAULT %s", done);
+    simulation.log("FAULT %s: %s", fault.fault(), done);
     struck.add(fault.fault());
     damage = Optional.of(done);
   }
@@ -230,6 +230,7 @@ final class Faults {
 
   /** Ends the faults, and disarms those that have not struck. */
   void endAll() {
+    armed.forEach(each -> simulation.log("%s is disarmed before it has struck", each.fault()));
     armed.clear();
     List.copyOf(active).forEach(this::end);
   }

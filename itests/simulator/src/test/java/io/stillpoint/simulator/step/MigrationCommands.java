@@ -1,8 +1,8 @@
 package io.stillpoint.simulator.step;
 
 import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.simulator.model.ExpectedItems;
 import io.stillpoint.simulator.model.LiveTable;
-import io.stillpoint.simulator.model.Promise;
 import io.stillpoint.simulator.model.Table;
 import io.stillpoint.simulator.model.TableName;
 import java.time.Duration;
@@ -88,16 +88,16 @@ record MigrationCommands(Simulation simulation, Site site) {
             Migrations.class, migrations -> migrations.find(name.account(), name.name()).state());
     if (state.value() == Migrations.State.FINISHED) {
       LiveTable source = simulation.sourceTable();
-      Promise promise =
-          Promise.mixOf(
-              "The migrated table " + name, source.history.between(requested, simulation.now()));
-      new TableCommands(simulation, site).adopt(name, promise, source.settings);
+      ExpectedItems expected =
+          ExpectedItems.mixOf(
+              "The migrated table " + name, source.versions.between(requested, simulation.now()));
+      new TableCommands(simulation, site).adopt(name, expected, source.settings);
     }
   }
 
   /** Checks a copy that says that it has caught up with its idle source. */
   void audit(TableName name) {
-    Promise.oneOf("The following copy " + name, simulation.sourceTable().history.current())
+    ExpectedItems.oneOf("The following copy " + name, simulation.sourceTable().versions.current())
         .check(new Clients(simulation, site).readAll(name).require());
     site.model.tables.put(name, new Table.Migrating(true, Optional.empty()));
   }

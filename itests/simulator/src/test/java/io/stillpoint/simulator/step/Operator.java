@@ -16,16 +16,21 @@ import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
+import io.stillpoint.simulator.world.Instance;
 import io.stillpoint.simulator.world.Server;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.felix.hc.api.HealthCheck;
@@ -54,7 +59,16 @@ final class Operator {
   private final Site site;
   private final Optional<Damage> damage;
   private final List<String> problems = new ArrayList<>();
-  private boolean toldOfLoss;
+  private final Set<Instance> reportedInstances = new HashSet<>();
+  private final Set<TableName> reportedTables = new HashSet<>();
+
+  /** What a remedy costs, the least first. */
+  private enum Risk {
+    KEEPS_WRITES,
+    DISCARDS_WRITES,
+    USES_ROLLED_BACK_COPY,
+    KEEPS_NO_COPY
+  }
 
   /** Creates an operator, who accepts a loss of writes only if there is damage. */
   Operator(Simulation simulation, Site site, Optional<Damage> damage) {
@@ -80,9 +94,10 @@ final class Operator {
     }
   }
 
-  /** Returns whether a server has asked for a decision about data that may be lost. */
-  boolean wasToldOfLoss() {
-    return toldOfLoss;
+  /** Returns whether a server has asked for a decision about a table or its instance. */
+  boolean wasToldOfLoss(LiveTable table) {
+    return reportedTables.contains(table.name)
+        || !Collections.disjoint(reportedInstances, table.instances);
   }
 
   /** Follows the remedies that are named now, and returns the problems. */
@@ -148,7 +163,8 @@ final class Operator {
     find(ACCEPT, warning)
         .ifPresent(
             instance -> {
-              noteLoss(warning);
+              requireDamage(warning);
+              reportedInstances.add(Instance.named(instance));
               simulation.log(
                   "backend:accept %s on %s: %s",
                   instance,
@@ -162,7 +178,8 @@ final class Operator {
               simulation.log("delete %s*", prefix);
               site.deployment.store().deleteAll(prefix);
             });
-    if (damage.isPresent()) {
+    if (STRANDED.matcher(warning).find()) {
+      requireDamage(warning);
       STRANDED
           .matcher(warning)
           .results()
@@ -187,11 +204,6 @@ final class Operator {
     return remedy.matcher(text).results().findFirst().map(match -> match.group(1));
   }
 
-  private void noteLoss(String warning) {
-    requireDamage(warning);
-    toldOfLoss = true;
-  }
-
   private void requireDamage(String warning) {
     Violation.require(
         damage.isPresent(),
@@ -204,8 +216,9 @@ final class Operator {
   private void resolve(Disagreement found) {
     problems.add(found.toString());
     for (String remedy :
-        found.remedies().stream().sorted(Comparator.comparingInt(this::risk)).toList()) {
-      noteLoss(found.toString());
+        found.remedies().stream().sorted(Comparator.comparing(this::risk)).toList()) {
+      requireDamage(found.toString());
+      reportedTables.add(new TableName(found.account(), found.table()));
       Reply<?> reply = apply(found, List.of(remedy.split(" ")));
       simulation.log("%s: %s", remedy, reply);
       if (reply.succeeded()) {
@@ -214,16 +227,18 @@ final class Operator {
     }
   }
 
-  private int risk(String remedy) {
+  private Risk risk(String remedy) {
     if (!remedy.contains("--use")) {
-      return 3;
-    } else if (!remedy.contains("--discard-writes")) {
-      return 0;
+      return Risk.KEEPS_NO_COPY;
     }
-    return damage.orElse(null) instanceof Damage.Rollback rollback
-            && remedy.contains("--use " + rollback.instance())
-        ? 2
-        : 1;
+    if (!remedy.contains("--discard-writes")) {
+      return Risk.KEEPS_WRITES;
+    }
+    if (damage.orElse(null) instanceof Damage.Rollback rollback
+        && remedy.contains("--use " + rollback.instance())) {
+      return Risk.USES_ROLLED_BACK_COPY;
+    }
+    return Risk.DISCARDS_WRITES;
   }
 
   private Reply<?> apply(Disagreement found, List<String> words) {
@@ -240,7 +255,7 @@ final class Operator {
     } else if (words.get(0).equals("table:reclaim")) {
       return site.call(Tables.class, tables -> tables.reclaim(words.get(1), List.of(words.get(2))));
     }
-    return Reply.failed(Reply.Outcome.UNAVAILABLE, "It only shows information.");
+    return Reply.failed(Reply.Outcome.NOT_SENT, "It only shows information.");
   }
 
   private void checkMigration(Migrations.Summary migration) {
@@ -292,7 +307,7 @@ final class Operator {
       Clients clients = new Clients(simulation, site);
       site.model.liveTables().stream()
           .filter(table -> table.has(Setting.TTL))
-          .filter(table -> !Objects.equals(clients.countExpiring(table).value(), 0))
+          .filter(table -> !Objects.equals(clients.countExpired(table).value(), 0))
           .forEach(table -> problems.add(table + " has expired items"));
     }
   }

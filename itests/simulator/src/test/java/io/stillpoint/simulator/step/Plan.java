@@ -21,13 +21,15 @@ public record Plan(long seed, List<Step> steps) {
   public record Step(StepKind kind, int seed) {
     /** Reads the form {@code SWAP:12}. */
     public static Step parse(String text) {
-      for (StepKind kind :
-          Stream.<StepKind>concat(Stream.of(Action.values()), Stream.of(Fault.values())).toList()) {
+      List<StepKind> kinds =
+          Stream.<StepKind>concat(Stream.of(Action.values()), Stream.of(Fault.values())).toList();
+      for (StepKind kind : kinds) {
         if (text.matches(kind.name() + ":\\d{1,9}")) {
           return new Step(kind, Integer.parseInt(text.substring(text.indexOf(':') + 1)));
         }
       }
-      throw new IllegalArgumentException("'" + text + "' is not a step such as SWAP:12");
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a step such as SWAP:12. The kinds are " + kinds);
     }
 
     @Override

@@ -15,8 +15,9 @@ record Reply<T>(Outcome outcome, T value, String error) {
     SUCCEEDED,
     /** Status 400: it is not allowed as things are. */
     REJECTED,
-    /** Status 503, or it was not sent. */
+    /** Status 503. */
     UNAVAILABLE,
+    NOT_SENT,
     /** It may or may not have had its effect. That holds for every command that fails. */
     UNKNOWN
   }

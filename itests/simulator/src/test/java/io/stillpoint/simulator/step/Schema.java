@@ -5,6 +5,7 @@ import io.stillpoint.simulator.kernel.SimulatedProcess;
 import io.stillpoint.simulator.model.Items;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.model.Violation;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -74,9 +75,21 @@ final class Schema {
     return item.at("/r/N").asInt();
   }
 
-  /** Accepts a missing node too. */
+  /**
+   * Accepts a missing node too. Checks the other attributes, which follow from the key and value.
+   */
   static long valueOf(JsonNode item) {
-    return item.at("/v/N").asLong(Items.ABSENT);
+    if (item.isMissingNode()) {
+      return Items.ABSENT;
+    }
+    long value = item.at("/v/N").asLong();
+    boolean intact =
+        value != Items.ABSENT
+            && item.at("/h/S").asText().equals("p" + keyOf(item) % PARTITIONS)
+            && item.at("/g/N").asLong(-1) == value % INDEX_KEYS
+            && item.at("/e/N").asLong() == FAR_FUTURE;
+    Violation.require(intact, Violation.Rule.ITEMS, "Nobody has written %s", item);
+    return value;
   }
 
   static Reply<JsonNode> change(Site site, TableName table, Setting setting, boolean on) {

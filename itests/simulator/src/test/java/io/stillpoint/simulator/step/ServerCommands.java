@@ -3,6 +3,7 @@ package io.stillpoint.simulator.step;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
@@ -16,6 +17,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The operator's commands that concern servers and access keys. */
 record ServerCommands(Simulation simulation, Site site) {
@@ -47,10 +49,24 @@ record ServerCommands(Simulation simulation, Site site) {
         site.deployment.servers().stream().filter(server -> server != mover).toList();
     others.forEach(Server::stop);
     simulation.faults.onHomeMove(target);
-    simulation.command(
-        "home:move --to " + target,
-        () -> site.run(Servers.class, servers -> servers.moveHome(target.toString())));
+    Reply<?> reply =
+        simulation.command(
+            "home:move --to " + target,
+            () -> site.run(Servers.class, servers -> servers.moveHome(target.toString())));
+    site.model.home = reply.succeeded() ? Optional.of(target) : Optional.empty();
     start(others);
+  }
+
+  void auditHome(Server server) {
+    Instance home =
+        Instance.named(site.call(server, NameRegistry.class, NameRegistry::home).require());
+    Violation.require(
+        site.model.home.orElse(home) == home,
+        Violation.Rule.EFFECT,
+        "The home of %s is %s",
+        server,
+        home);
+    site.model.home = Optional.of(home);
   }
 
   void createKey() {

@@ -2,6 +2,7 @@ package io.stillpoint.simulator.step;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
+import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.kernel.Trace;
 import io.stillpoint.simulator.model.LiveTable;
@@ -56,6 +57,7 @@ public final class Simulation {
   private SplittableRandom random;
   private Optional<Action> currentAction = Optional.empty();
   private boolean auditing;
+  private boolean preparing;
   private long lastValue;
   private int damageCount;
   private char nextDeploymentName = 'a';
@@ -83,7 +85,7 @@ public final class Simulation {
         new Network(
             pick(List.of(0.01, 0.03, 0.1)).orElseThrow(),
             pick(List.of(3, 10, 1_000)).orElseThrow());
-    network.onStep(faults::onStep);
+    network.onCall(faults::onCall);
     source = oneIn(3) ? Optional.of(startSite("source", 1, network, null)) : Optional.empty();
     target =
         startSite(
@@ -128,11 +130,12 @@ public final class Simulation {
     plan.steps().forEach(this::perform);
     random = new SplittableRandom(plan.seed());
     settle();
-    probe();
+    requireStillUsable();
     coverage.addRun(faults.struck().size(), now());
   }
 
   private void perform(Plan.Step step) {
+    log("-- %s", step);
     random = new SplittableRandom(step.seed());
     if (step.kind() instanceof Action action) {
       // Without a table, the remaining steps would do nothing.
@@ -184,11 +187,11 @@ public final class Simulation {
     settle();
     Duration length = pick(LEAPS).orElseThrow();
     log("%d hours pass", length.toHours());
-    kernel.leap(length);
+    kernel.advance(length);
   }
 
   /** Requires that writes, backups and restores still work, so that refusing all does not pass. */
-  private void probe() {
+  private void requireStillUsable() {
     List<TableName> copies = new ArrayList<>();
     for (LiveTable table : target.model.liveTables()) {
       if (table.archived.isPresent()) {
@@ -200,6 +203,18 @@ public final class Simulation {
       backups().backUp(table).require();
     }
     int expectedBackups = target.model.backups.size() + target.model.startedBackups.size();
+    withTable(table -> table.instances.size() == 1, table -> tables().swap(table).require());
+    sleep(Duration.ofSeconds(2));
+    backups().refresh();
+    pick(target.model.backups)
+        .ifPresent(
+            backup -> {
+              TableName copy = new TableName(backup.account(), "Restored");
+              // After damage, the catalog of backups needs a backup:sync.
+              target.call(Backups.class, Backups::sync).require();
+              backups().restore(backup, copy).require();
+              copies.add(copy);
+            });
     settle();
     Violation.require(
         target.model.tables.keySet().containsAll(copies)
@@ -212,16 +227,21 @@ public final class Simulation {
   <T> Reply<T> command(String text, Supplier<Reply<T>> command) {
     Set<Fault> overlapping = new HashSet<>(faults.active());
     int struckBefore = faults.struck().size();
-    Duration start = now();
     Reply<T> reply = command.get();
     log("%s: %s", text, reply);
     overlapping.addAll(faults.struck().subList(struckBefore, faults.struck().size()));
-    boolean reachedServer = !now().equals(start);
-    if (reachedServer) {
+    if (!preparing && reply.outcome() != Reply.Outcome.NOT_SENT) {
       currentAction.ifPresent(
           action -> coverage.addCommand(action, reply.succeeded(), overlapping));
     }
     return reply;
+  }
+
+  /** Runs commands that only prepare the current action or its table, and that the report omits. */
+  void prepare(Runnable commands) {
+    preparing = true;
+    commands.run();
+    preparing = false;
   }
 
   /** Returns whether a whole calm period lies between two times. */
@@ -230,7 +250,7 @@ public final class Simulation {
         .anyMatch(period -> from.compareTo(period.start()) <= 0 && period.end().compareTo(to) <= 0);
   }
 
-  boolean isSettled() {
+  boolean isAuditing() {
     return auditing;
   }
 
@@ -260,7 +280,8 @@ public final class Simulation {
   }
 
   void withTable(Predicate<LiveTable> fit, Consumer<LiveTable> action) {
-    pick(target.model.liveTables().stream().filter(fit).toList()).ifPresent(action);
+    pick(target.model.liveTables().stream().filter(fit).toList())
+        .ifPresentOrElse(action, () -> log("skipped: no table fits"));
   }
 
   LiveTable sourceTable() {

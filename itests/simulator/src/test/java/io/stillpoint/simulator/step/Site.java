@@ -119,7 +119,7 @@ final class Site {
 
   private <T> Reply<T> send(Server server, Supplier<Optional<Reply<T>>> call) {
     if (!server.isUp() || simulation.faults.damage().isPresent()) {
-      return Reply.failed(Outcome.UNAVAILABLE, "It was not sent.");
+      return Reply.failed(Outcome.NOT_SENT, "");
     }
     Reply<T> reply =
         call.get().orElseGet(() -> Reply.failed(Outcome.UNKNOWN, server + " has died."));

@@ -1,9 +1,9 @@
 package io.stillpoint.simulator.step;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stillpoint.simulator.model.History;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.StreamConsumer;
+import io.stillpoint.simulator.model.TableVersions;
 import io.stillpoint.simulator.model.Violation;
 import java.util.Optional;
 
@@ -53,9 +53,13 @@ record Streams(Simulation simulation, Site site) {
         return reply;
       }
     }
+    table.consumer = Optional.of(consumer.resumed());
+    if (simulation.damageCount() == 0) {
+      consumer.requireNothingInvented(table.versions);
+    }
     // A stream may lag while there are faults.
-    if (simulation.isSettled()) {
-      consumer.requireComplete(table.history);
+    if (simulation.isAuditing()) {
+      consumer.requireComplete(table.versions);
     }
     return stream;
   }
@@ -89,7 +93,7 @@ record Streams(Simulation simulation, Site site) {
     consumer.checkpoints().put(shard, record.get("SequenceNumber").asText());
     if (!Schema.isExpiring(record.get("Keys"))) {
       consumer.receive(
-          new History.ItemChange(
+          new TableVersions.ItemChange(
               Schema.keyOf(record.get("Keys")),
               Schema.valueOf(record.path("OldImage")),
               Schema.valueOf(record.path("NewImage"))));

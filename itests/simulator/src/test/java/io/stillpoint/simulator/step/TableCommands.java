@@ -2,9 +2,9 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.Swaps;
+import io.stillpoint.simulator.model.ExpectedItems;
 import io.stillpoint.simulator.model.Items;
 import io.stillpoint.simulator.model.LiveTable;
-import io.stillpoint.simulator.model.Promise;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.Table;
 import io.stillpoint.simulator.model.TableName;
@@ -41,7 +41,8 @@ record TableCommands(Simulation simulation, Site site) {
           name,
           new Table.Creating(
               reply.succeeded(),
-              Promise.oneOf("The new table " + name, List.of(Items.NONE)),
+              Optional.empty(),
+              ExpectedItems.oneOf("The new table " + name, List.of(Items.NONE)),
               allOff()));
     }
   }
@@ -59,7 +60,7 @@ record TableCommands(Simulation simulation, Site site) {
 
   /** Deletes a table, and gives its name to a new one with other items and settings. */
   void recreate(LiveTable table) {
-    delete(table);
+    simulation.prepare(() -> delete(table));
     simulation.sleep(TRANSITION);
     refresh();
     if (!site.model.tables.containsKey(table.name)) {
@@ -78,7 +79,7 @@ record TableCommands(Simulation simulation, Site site) {
       for (Setting setting :
           List.of(Setting.STREAM, Setting.RECOVERY, Setting.TTL, Setting.INDEX)) {
         if (wanted.test(setting)) {
-          toggle(table, setting);
+          simulation.prepare(() -> toggle(table, setting));
           simulation.sleep(TRANSITION.dividedBy(4));
         }
       }
@@ -103,13 +104,15 @@ record TableCommands(Simulation simulation, Site site) {
     reply.ifSucceeded(description -> table.settings.put(setting, on));
     if (setting == Setting.STREAM) {
       table.consumer = Optional.empty();
+    } else if (setting == Setting.TTL) {
+      table.unexpired.clear();
     } else if (setting == Setting.RECOVERY) {
       table.archived = Optional.empty();
       table.restorableFrom = Optional.empty();
     }
   }
 
-  void swap(LiveTable table) {
+  Reply<?> swap(LiveTable table) {
     Instance target =
         simulation
             .pick(
@@ -124,30 +127,38 @@ record TableCommands(Simulation simulation, Site site) {
             "backend:swap --to " + target,
             (swaps, names) -> swaps.begin(table.name.account(), names, target.toString(), false));
     reply.ifSucceeded(summary -> table.destination = Optional.of(target));
+    return reply;
   }
 
   void swapBack(LiveTable table) {
-    changeSwap(table, "swap:back", (swaps, names) -> swaps.back(table.name.account(), names));
+    Optional<Instance> other =
+        table.location.flatMap(
+            here -> table.instances.stream().filter(each -> each != here).findAny());
+    changeSwap(table, "swap:back", (swaps, names) -> swaps.back(table.name.account(), names))
+        .ifSucceeded(done -> table.destination = other);
   }
 
   /** Starts the move itself, because that of a small table is over before the next step. */
   void swapAndAbort(LiveTable table) {
+    Optional<Instance> origin = table.location;
     if (table.instances.size() > 1 && simulation.oneIn(2)) {
-      swapBack(table);
+      simulation.prepare(() -> swapBack(table));
     } else {
-      swap(table);
+      simulation.prepare(() -> swap(table));
     }
     simulation.sleep(Duration.ofMillis(simulation.random().nextInt(200)));
-    changeSwap(table, "swap:abort", (swaps, names) -> swaps.abort(table.name.account(), names));
+    changeSwap(table, "swap:abort", (swaps, names) -> swaps.abort(table.name.account(), names))
+        .ifSucceeded(done -> table.destination = origin);
   }
 
   void finishSwap(LiveTable table) {
-    changeSwap(table, "swap:finish", (swaps, names) -> swaps.finish(table.name.account(), names));
+    changeSwap(table, "swap:finish", (swaps, names) -> swaps.finish(table.name.account(), names))
+        .ifSucceeded(done -> table.swapMustEnd = true);
   }
 
   private Reply<?> changeSwap(
       LiveTable table, String command, BiConsumer<Swaps, List<String>> change) {
-    table.destination = Optional.empty();
+    table.forgetPlacement();
     return simulation.command(
         command + " " + table,
         () -> site.run(Swaps.class, swaps -> change.accept(swaps, List.of(table.name.name()))));
@@ -170,7 +181,7 @@ record TableCommands(Simulation simulation, Site site) {
     for (TableName name : site.model.names(Table.Creating.class)) {
       var creating = (Table.Creating) site.model.tables.get(name);
       if (Boolean.TRUE.equals(Schema.isActive(site, name).value())) {
-        adopt(name, creating.promise(), creating.settings());
+        adopt(name, creating.expected(), creating.settings());
       }
     }
     for (TableName name : site.model.names(Table.Deleting.class)) {
@@ -181,16 +192,17 @@ record TableCommands(Simulation simulation, Site site) {
   }
 
   /** Reads a table for the first time, and begins its history with what it has. */
-  Reply<LiveTable> adopt(TableName name, Promise promise, Map<Setting, Boolean> settings) {
+  Reply<LiveTable> adopt(TableName name, ExpectedItems expected, Map<Setting, Boolean> settings) {
     return new Clients(simulation, site)
         .readAll(name)
         .map(
             items -> {
               simulation.log("%s serves with %d items", name, items.values().size());
-              promise.check(items);
+              expected.check(items);
               LiveTable table = new LiveTable(name, items, simulation.now());
               table.settings.putAll(settings);
               site.model.tables.put(name, table);
+              site.model.allTables.add(table);
               return table;
             });
   }

@@ -130,13 +130,15 @@ public final class Container {
       // Only its version is read.
       case "getBundle" -> answering(Bundle.class, Version.emptyVersion);
       case "registerService" -> answering(ServiceRegistration.class, null);
-      case "getServiceReference" ->
-          outsideServices.containsKey(arguments[0])
-              ? answering(ServiceReference.class, outsideServices.get(arguments[0]))
-              : null;
-      case "getService" -> ((ServiceReference<?>) arguments[0]).adapt(Object.class);
+      case "getServiceReference" -> referenceTo(outsideServices.get(arguments[0]));
+      case "getService" -> ((ServiceReference<?>) arguments[0]).getProperty("service");
       default -> throw new UnsupportedOperationException(method.toString());
     };
+  }
+
+  /** Returns a reference whose every property is its service, or null if that is null. */
+  private static Object referenceTo(Object service) {
+    return service == null ? null : answering(ServiceReference.class, service);
   }
 
   /** Returns an object whose methods all return one value. */

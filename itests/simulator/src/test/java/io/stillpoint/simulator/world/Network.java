@@ -24,7 +24,7 @@ public final class Network {
   private final double delayedShare;
   private final int pageEntries;
   private final List<Disruption> disruptions = new ArrayList<>();
-  private BiConsumer<Server, Object> onStep = (server, destination) -> {};
+  private BiConsumer<Server, Object> onCall = (server, destination) -> {};
   private long calls;
   private Duration countingSince = Duration.ZERO;
 
@@ -65,8 +65,8 @@ public final class Network {
   }
 
   /** Sets what runs before and after each call, on the caller's fiber. Faults strike there. */
-  public void onStep(BiConsumer<Server, Object> listener) {
-    onStep = listener;
+  public void onCall(BiConsumer<Server, Object> listener) {
+    onCall = listener;
   }
 
   public void add(Disruption disruption) {
@@ -142,8 +142,8 @@ public final class Network {
   }
 
   private void travel(Server server, Object destination, boolean delayed) {
-    kernel.leap(CALL_COST);
-    onStep.accept(server, destination);
+    kernel.advance(CALL_COST);
+    onCall.accept(server, destination);
     if (delayed || !kernel.process().isRunning()) {
       kernel.sleep(Duration.ofMillis(kernel.random().nextInt(MAX_DELAY_MILLIS)));
     }

@@ -160,9 +160,9 @@ public final class Server {
         .filter(instance -> databases.get(instance) != deployment.databases().get(instance));
   }
 
-  public void setClockError(Duration error) {
-    clockError = error;
-    process.setClockError(error);
+  public void shiftClock(Duration amount) {
+    clockError = clockError.plus(amount);
+    process.setClockError(clockError);
   }
 
   /** Returns the current process, which may be dead. */

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** What the items of a new or recovered table must be when they are first read. */
-public interface Promise {
+public interface ExpectedItems {
   /** For a table that a fault has destroyed. */
-  Promise NONE = items -> {};
+  ExpectedItems NONE = items -> {};
 
-  /** Throws a {@link Violation} unless the items keep the promise. */
+  /** Throws a {@link Violation} unless the items are as expected. */
   void check(Items items);
 
   /** The items are those of one of the versions. */
-  static Promise oneOf(String subject, List<Items> versions) {
+  static ExpectedItems oneOf(String subject, List<Items> versions) {
     return items ->
         Violation.require(
             versions.contains(items),
@@ -24,7 +24,7 @@ public interface Promise {
   }
 
   /** Each item is as in one of the versions. */
-  static Promise mixOf(String subject, List<Items> versions) {
+  static ExpectedItems mixOf(String subject, List<Items> versions) {
     return items ->
         IntStream.range(0, Items.KEYS)
             .forEach(

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Defects that once gave wrong data with a green health check. The generator must find each. */
-enum UndoneFix {
+enum SimulatorMutant {
   /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
   LATEST_BY_CLOCK(
       new Mutant.Edit(
@@ -51,7 +51,7 @@ enum UndoneFix {
 
   private final List<Mutant.Edit> edits;
 
-  UndoneFix(Mutant.Edit... edits) {
+  SimulatorMutant(Mutant.Edit... edits) {
     this.edits = List.of(edits);
   }
 

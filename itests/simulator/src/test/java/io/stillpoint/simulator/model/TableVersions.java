@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * line of versions, until a write has an unknown outcome. That forks the line, and each read
  * discards the lines that contradict it. Times are true times since the run began.
  */
-public final class History {
+public final class TableVersions {
   /** The last version of each line. */
   private List<Version> heads;
 
@@ -30,7 +30,7 @@ public final class History {
   /** One change of an item, as a stream reports it. */
   public record ItemChange(int key, long before, long after) {}
 
-  public History(Items first, Duration now) {
+  public TableVersions(Items first, Duration now) {
     heads = List.of(new Version(null, first, now, now));
   }
 
