@@ -85,7 +85,11 @@ abstract class BackupJobHandler implements JobHandler {
 
   @Override
   public final Step step() {
-    BackupJob stored = context.jobs().find(job.id()).orElseThrow();
+    BackupJob stored =
+        context
+            .jobs()
+            .find(job.id())
+            .orElseThrow(() -> new TransientException("The metadata store no longer has the job."));
     if (stored.status().isFinished()) {
       onFinished();
       stored.sensitivePart().ifPresent(record -> context.signer().revoke(record.key()));
