@@ -30,8 +30,8 @@ public final class Kernel {
   /** Reading the clock takes time, so that a loop which waits for a deadline ends. */
   private static final int CLOCK_READ_NANOS = 100;
 
-  /** The real time after which a run counts as hanging. */
-  private static final Duration REAL_TIME_LIMIT = Duration.ofMinutes(3);
+  /** The real time after which a run without a new event counts as hanging. */
+  private static final Duration REAL_TIME_LIMIT = Duration.ofMinutes(1);
 
   private static Kernel current;
 
@@ -46,7 +46,7 @@ public final class Kernel {
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
   private Fiber running;
   private long nanos;
-  private long eventCount;
+  private volatile long eventCount;
 
   /** Starts or resumes a fiber, unless the fiber has got another event since. */
   record Event(long nanos, long number, Fiber fiber) implements Comparable<Event> {
@@ -100,12 +100,16 @@ public final class Kernel {
   }
 
   private Optional<Throwable> awaitOutcome() {
+    long eventsBefore = eventCount;
     try {
       outcome.get(REAL_TIME_LIMIT.toSeconds(), TimeUnit.SECONDS);
       return Optional.empty();
     } catch (ExecutionException e) {
       return Optional.of(e.getCause());
     } catch (TimeoutException | InterruptedException e) {
+      if (e instanceof TimeoutException && eventCount != eventsBefore) {
+        return awaitOutcome();
+      }
       var hang =
           new IllegalStateException(
               "Seed " + seed + ": a fiber spins, or blocks in a way that has no substitute.");

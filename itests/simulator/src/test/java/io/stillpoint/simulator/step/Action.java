@@ -50,7 +50,7 @@ public enum Action implements StepKind {
       3,
       on -> on.source.flatMap(site -> on.freeName()).ifPresent(on.migrations()::start)),
   MIGRATION_FINISH(Actor.OPERATOR, 4, on -> withMigration(on, on.migrations()::finish)),
-  MIGRATION_ABORT(Actor.OPERATOR, 1, on -> withMigration(on, on.migrations()::abort)),
+  MIGRATION_ABORT(Actor.OPERATOR, 2, on -> withMigration(on, on.migrations()::abort)),
   VERIFY(Actor.OPERATOR, 1, on -> on.withTable(table -> on.tables().verify(table, false))),
   REPAIR(Actor.OPERATOR, 1, on -> on.withTable(table -> on.tables().verify(table, true))),
   MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
@@ -97,7 +97,7 @@ public enum Action implements StepKind {
       case SWAP, SWAP_BACK -> List.of(SWAP_BACK, SWAP_FINISH);
       case BACK_UP -> List.of(RESTORE_BACKUP);
       case DELETE_TABLE -> List.of(CREATE_TABLE, RESTORE_BACKUP, RESTORE_ALL);
-      case MIGRATE -> List.of(SWAP_SOURCE, MIGRATION_FINISH);
+      case MIGRATE -> List.of(SWAP_SOURCE, MIGRATION_FINISH, MIGRATION_ABORT);
       case SWAP_SOURCE, MIGRATION_FINISH -> List.of(MIGRATION_FINISH);
       case CREATE_KEY -> List.of(REVOKE_KEY);
       default -> List.of();
