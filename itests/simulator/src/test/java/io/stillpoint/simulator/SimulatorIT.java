@@ -11,11 +11,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,12 +35,36 @@ class SimulatorIT {
 
   private static final int NEW_SEEDS = Integer.getInteger("stillpoint.simulations", 1_000);
 
+  @TempDir static Path mutants;
+
   private record Run(int status, String output) {
     static Run of(Simulator simulator, String... arguments) throws Exception {
       StringWriter output = new StringWriter();
       int status = simulator.run(new PrintWriter(output), arguments);
       return new Run(status, output.toString());
     }
+  }
+
+  @BeforeAll
+  static void compileMutants() throws Exception {
+    runJava(SimulatorMutant.class.getName(), mutants.toString());
+  }
+
+  /** Runs a JVM with this one's class path, and returns its output. */
+  private static List<String> runJava(String... arguments) throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path")));
+    command.addAll(List.of(arguments));
+    Path errors = Files.createTempFile(mutants, "errors", ".txt");
+    Process jvm = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+    List<String> output = jvm.inputReader().lines().toList();
+    assertEquals(0, jvm.waitFor(), Files.readString(errors));
+    return output;
   }
 
   private static String assertPasses(String... arguments) throws Exception {
@@ -74,28 +100,15 @@ class SimulatorIT {
   void givesSameTraceAfterOtherSeedsAndInAnotherJvm() throws Exception {
     String other = Run.of(SIMULATOR, "4", "--trace=debug").output();
     String here = Run.of(SIMULATOR, "5", "--trace=debug").output();
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@jvm.options",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Simulator.class.getName(),
-                "5",
-                "--trace=debug")
-            .redirectErrorStream(true)
-            .start();
-    List<String> there = jvm.inputReader().lines().toList();
+    List<String> there = runJava("@jvm.options", Simulator.class.getName(), "5", "--trace=debug");
     assertNotEquals(other, here);
     assertIterableEquals(here.lines().toList(), there);
   }
 
   @Test
   @Tag("SIM-2")
-  void shrinksFailureToStepsThatRepeatIt(@TempDir Path folder) throws Exception {
-    Simulator defective =
-        new Simulator(Optional.of(SimulatorMutant.LATEST_BY_CLOCK.compile(folder)));
+  void shrinksFailureToStepsThatRepeatIt() throws Exception {
+    Simulator defective = SimulatorMutant.LATEST_BY_CLOCK.load(mutants);
     String steps = "GET:1,CLOCK_AHEAD:15,WAIT:1,WRITE:1,TRANSACT:2,SCAN:1";
     String output = Run.of(defective, "1-20", "--steps=" + steps).output();
     Matcher repeat = Pattern.compile("Repeat it with: \\S+ (\\d+) (--steps=(.*))").matcher(output);
@@ -107,18 +120,10 @@ class SimulatorIT {
 
   @ParameterizedTest
   @EnumSource
-  void compilesMutant(SimulatorMutant mutant, @TempDir Path folder) throws Exception {
-    assertTrue(Files.isDirectory(mutant.compile(folder)));
-  }
-
-  @ParameterizedTest
-  @EnumSource
   @Tag("SIM-2")
   @Tag("simulator")
-  void findsMutant(SimulatorMutant mutant, @TempDir Path folder) throws Exception {
-    String output =
-        Run.of(new Simulator(Optional.of(mutant.compile(folder))), "1-3000", "--no-shrink")
-            .output();
+  void findsMutant(SimulatorMutant mutant) throws Exception {
+    String output = Run.of(mutant.load(mutants), "1-3000", "--no-shrink").output();
     System.out.print(mutant + ": " + output);
     Matcher failed = Pattern.compile("Seed (\\d+) failed").matcher(output);
     assertTrue(failed.find(), output);

@@ -6,6 +6,7 @@ import io.stillpoint.tck.mutant.MutantModule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Defects that once gave wrong data with a green health check. The generator must find each. */
 enum SimulatorMutant {
@@ -55,9 +56,20 @@ enum SimulatorMutant {
     this.edits = List.of(edits);
   }
 
-  /** Compiles the edited sources below a folder, and returns the folder of the class files. */
-  Path compile(Path folder) throws IOException {
-    MutantCompiler.compile(new Mutant(MutantModule.ENGINE, name(), edits, null, null), folder);
-    return folder.resolve("classes");
+  /**
+   * Compiles all mutants. This needs a JVM of its own, because javac fails with constant identity
+   * hash codes.
+   */
+  public static void main(String[] arguments) throws IOException {
+    for (SimulatorMutant mutant : values()) {
+      MutantCompiler.compile(
+          new Mutant(MutantModule.ENGINE, mutant.name(), mutant.edits, null, null),
+          Path.of(arguments[0], mutant.name()));
+    }
+  }
+
+  /** Returns a simulator with this defect, given the folder that {@link #main} has filled. */
+  Simulator load(Path folder) {
+    return new Simulator(Optional.of(folder.resolve(name()).resolve("classes")));
   }
 }

@@ -82,7 +82,9 @@ final class Rewriter {
     new ClassReader(original).accept(type, 0);
     for (MethodNode method : type.methods) {
       for (AbstractInsnNode instruction : method.instructions.toArray()) {
-        rewrite(method.instructions, instruction);
+        if (!readsClockAtLoading(method, instruction)) {
+          rewrite(method.instructions, instruction);
+        }
       }
       requireSeededRandomness(type, method);
       if ((method.access & Opcodes.ACC_SYNCHRONIZED) != 0) {
@@ -108,6 +110,13 @@ final class Rewriter {
                 .formatted(type.name, call.owner, call.name, call.desc));
       }
     }
+  }
+
+  /** Reading the simulated clock advances it, which only the first run would then see. */
+  private static boolean readsClockAtLoading(MethodNode method, AbstractInsnNode instruction) {
+    return method.name.equals("<clinit>")
+        && instruction instanceof MethodInsnNode call
+        && call.name.equals("nanoTime");
   }
 
   private void rewrite(InsnList code, AbstractInsnNode instruction) {

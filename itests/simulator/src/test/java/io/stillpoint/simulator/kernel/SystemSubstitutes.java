@@ -2,6 +2,7 @@ package io.stillpoint.simulator.kernel;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.protocol.error.ClientMessages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.FileChannel;
@@ -68,6 +69,12 @@ public final class SystemSubstitutes {
   @Replaces(value = WriteId.class, isStatic = true)
   public static WriteId fresh() {
     return new WriteId(random().nextLong(), random().nextLong());
+  }
+
+  /** Logs every cause. The original remembers the recent ones in a static field. */
+  @Replaces(value = ClientMessages.class, isStatic = true)
+  public static boolean isNew(String cause) {
+    return true;
   }
 
   @Replaces(SecureRandom.class)
