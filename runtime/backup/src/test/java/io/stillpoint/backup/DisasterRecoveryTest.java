@@ -171,6 +171,24 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     assertItems(4, next, "Again");
   }
 
+  @Test
+  void doesNotResumeTtlThatClientHasTurnedOff() {
+    String ttl =
+        "{'TableName':'Music','TimeToLiveSpecification':{'Enabled':%s,'AttributeName':'ttl'}}";
+    BackupServer lost = start("lost");
+    createAndBackUp(lost, "Music", 2);
+    lost.client.ok("UpdateTimeToLive", ttl.formatted(true));
+    saveAndLose(lost);
+    BackupServer next = start("next");
+    recover(next, ALL);
+    next.recovery.resumeTtl(ALL);
+    next.client.ok("UpdateTimeToLive", ttl.formatted(false));
+
+    next.recovery.resumeTtl(ALL);
+
+    assertEquals(Optional.empty(), definition(next, "Music").setting(TimeToLive.SETTING));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("BKP-9")

@@ -134,6 +134,9 @@ public interface DisasterRecovery {
   /** Starts the restores of the plan, and restores its keys. Replaces nothing; may be repeated. */
   Plan start(Request request);
 
-  /** Enables TTL on the RESTORED tables that had it, which deletes their expired items. */
+  /**
+   * Enables TTL on the RESTORED tables that had it, which deletes their expired items. Leaves out
+   * those on which it has been turned off since.
+   */
   void resumeTtl(Request request);
 }

@@ -144,8 +144,9 @@ final class TableRecovery {
     TableDefinition table = existing.definition();
     instance = existing.instance();
     time = table.setting(RestoreSummary.SETTING).map(RestoreSummary::time).orElse(null);
-    if (table.setting(TimeToLive.SETTING).isPresent()) {
-      // TTL has been resumed.
+    if (table.setting(TimeToLive.SETTING).isPresent()
+        || table.setting(RestoreSummary.DISABLED_TTL).isPresent()) {
+      // TTL has been resumed, and is the clients' to change from then on.
       pausedTtl = "";
     }
     if (existing.status() != TableStatus.CREATING) {

@@ -35,4 +35,14 @@ public record RestoreSummary(String backupArn, String tableArn, Instant time) {
           "recoveredFrom",
           id -> Map.of("table", AttributeValue.s(id.toString())),
           fields -> TableId.of(fields.text("table")));
+
+  /**
+   * The attribute on which a client has turned TTL off since the table was recovered. A later
+   * recovery must not take that TTL for a paused one.
+   */
+  public static final TableSetting<String> DISABLED_TTL =
+      new TableSetting<>(
+          "disabledTtl",
+          attribute -> Map.of("attribute", AttributeValue.s(attribute)),
+          fields -> fields.text("attribute"));
 }

@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.format.table.RestoreSummary;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.TimeToLive;
@@ -64,7 +65,10 @@ public record TimeToLiveOperations(TableOperations tables) {
           "TimeToLive is already " + (request.enabled() ? "enabled" : "disabled"));
     }
     if (!request.enabled()) {
-      return definition.with(TimeToLive.SETTING, null);
+      TableDefinition disabled = definition.with(TimeToLive.SETTING, null);
+      return definition.setting(RestoreSummary.ORIGIN).isPresent()
+          ? disabled.with(RestoreSummary.DISABLED_TTL, request.attributeName())
+          : disabled;
     }
     int space = definition.nextSpace();
     return definition
