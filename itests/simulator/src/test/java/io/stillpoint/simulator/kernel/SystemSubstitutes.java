@@ -1,7 +1,10 @@
 package io.stillpoint.simulator.kernel;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.WriteId;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ClientMessages;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,8 +15,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * differ between runs. See {@link Replaces}.
  */
 public final class SystemSubstitutes {
+  private static final int MAX_DEFINITIONS = 1_000;
+  private static final Map<Bytes, TableDefinition> DEFINITIONS = new HashMap<>();
+
   private SystemSubstitutes() {}
 
   private static SplittableRandom random() {
@@ -130,6 +138,22 @@ public final class SystemSubstitutes {
   @Replaces(value = Path.class, isStatic = true)
   public static Path of(String first, String... more) {
     return Kernel.current().files().getPath(first, more);
+  }
+
+  /** Only saves time: pollers decode the same documents again and again. */
+  @Replaces(value = TableDocument.class, isStatic = true)
+  public static TableDefinition decode(Bytes document) {
+    if (DEFINITIONS.size() == MAX_DEFINITIONS) {
+      DEFINITIONS.clear();
+    }
+    return DEFINITIONS.computeIfAbsent(document, TableDocument::decode);
+  }
+
+  /** Only saves time: the original throws and catches an exception if the folder exists. */
+  @Replaces(value = Files.class, isStatic = true)
+  public static Path createDirectories(Path folder, FileAttribute<?>... attributes)
+      throws IOException {
+    return Files.isDirectory(folder) ? folder : Files.createDirectories(folder, attributes);
   }
 
   /** On a real file system, an atomic move replaces its target. */

@@ -20,6 +20,9 @@ public final class LiveTable implements Table {
   /** Lacks the settings whose last change had an unknown outcome. */
   public final Map<Setting, Boolean> settings = new EnumMap<>(Setting.class);
 
+  /** Whether a request to turn TTL off has been acknowledged. */
+  public boolean ttlWasTurnedOff;
+
   /** When a change of a setting was last requested. */
   public Duration reconfigured;
 

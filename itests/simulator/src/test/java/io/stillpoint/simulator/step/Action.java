@@ -27,6 +27,8 @@ public enum Action implements StepKind {
       Actor.CLIENT,
       3,
       on -> on.source.ifPresent(site -> new Clients(on, site).write(on.sourceTable()))),
+  /** Is generated only right after a fault's step. */
+  WRITE_BEFORE_FAULT(Actor.CLIENT, 0, Action::writeBeforeFault),
 
   CREATE_TABLE(Actor.OPERATOR, 2, on -> on.freeName().ifPresent(on.tables()::create)),
   RECREATE_TABLE(Actor.OPERATOR, 2, on -> on.withMovableTable(on.tables()::recreate)),
@@ -53,6 +55,7 @@ public enum Action implements StepKind {
   MIGRATION_ABORT(Actor.OPERATOR, 2, on -> withMigration(on, on.migrations()::abort)),
   VERIFY(Actor.OPERATOR, 1, on -> on.withTable(table -> on.tables().verify(table, false))),
   REPAIR(Actor.OPERATOR, 1, on -> on.withTable(table -> on.tables().verify(table, true))),
+  FOLLOW_REMEDY(Actor.OPERATOR, 2, on -> new SafeRemedies(on, on.target).follow()),
   MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
   RESTART(Actor.OPERATOR, 1, on -> on.servers().restart()),
   CREATE_KEY(Actor.OPERATOR, 1, on -> on.servers().createKey()),
@@ -106,6 +109,15 @@ public enum Action implements StepKind {
 
   void perform(Simulation simulation) {
     code.accept(simulation);
+  }
+
+  /** The fault strikes before streams, archives and migrations have passed the write on. */
+  private static void writeBeforeFault(Simulation on) {
+    if (!on.target.model.names(Table.Migrating.class).isEmpty() && !on.oneIn(4)) {
+      on.faults.strikeAfterWrite(on.source.orElseThrow(), on.sourceTable());
+    } else {
+      on.withTable(table -> on.faults.strikeAfterWrite(on.target, table));
+    }
   }
 
   private static void queryIndex(Simulation on) {

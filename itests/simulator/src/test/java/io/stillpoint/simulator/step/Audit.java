@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Compares a calm deployment with its model, and resolves all that the model was unsure about. */
 record Audit(Simulation simulation, Site site) {
@@ -147,7 +148,9 @@ record Audit(Simulation simulation, Site site) {
     table.instances.add(serving);
     swaps.stream()
         .filter(swap -> swap.state() == SwapSummary.State.CUT_OVER)
-        .forEach(swap -> table.instances.add(Instance.named(swap.otherInstance())));
+        .flatMap(swap -> Stream.of(swap.servingInstance(), swap.otherInstance()))
+        .map(Instance::named)
+        .forEach(table.instances::add);
   }
 
   private void auditData(LiveTable table) {

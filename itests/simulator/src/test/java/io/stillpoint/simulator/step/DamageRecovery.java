@@ -49,6 +49,17 @@ final class DamageRecovery {
       restoreAll(deploymentId);
     }
     survey();
+    if (simulation.oneIn(2)) {
+      writeBeforeConsumersReturn();
+    }
+  }
+
+  /** Lets the streams grow past the consumers' checkpoints, which a rollback has outdated. */
+  private void writeBeforeConsumersReturn() {
+    for (int left = simulation.random().nextInt(1, 8); left > 0; left--) {
+      site.model.liveTables().forEach(table -> simulation.clients().fill(table, 6).require());
+      simulation.sleep(Duration.ofMillis(500));
+    }
   }
 
   private void restoreAll(String deploymentId) {
@@ -61,9 +72,8 @@ final class DamageRecovery {
         needsName
             ? new DisasterRecovery.Request(deploymentId, null, null, includeDeleted)
             : unnamed;
-    tryDuringFault(() -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
-    plan =
-        site.call(DisasterRecovery.class, recovery -> recovery.start(request)).require().tables();
+    tryDuringFault(() -> startRestores(request));
+    plan = startRestores(request).require().tables();
     plan.forEach(
         step ->
             simulation.log(
@@ -71,6 +81,12 @@ final class DamageRecovery {
                 nameOf(step), step.action(), step.source(), step.note()));
     Operator.awaitCalm(simulation, List.of(operator));
     site.run(DisasterRecovery.class, recovery -> recovery.resumeTtl(request)).require();
+  }
+
+  private Reply<DisasterRecovery.Plan> startRestores(DisasterRecovery.Request request) {
+    return simulation.remedy(
+        "backup:restore --all",
+        () -> site.call(DisasterRecovery.class, recovery -> recovery.start(request)));
   }
 
   /** The guides say that a command can be repeated after any interruption. */
@@ -111,12 +127,26 @@ final class DamageRecovery {
           // The metadata store may have lost an update that was acknowledged as pending.
           table.settings.clear();
         }
+        if (hadPausedTtl(table) && !table.ttlWasTurnedOff) {
+          table.settings.put(Setting.TTL, true);
+          table.reconfigured = simulation.now();
+        }
         model.tables.put(table.name, table);
       }
     }
     listed.stream()
         .filter(name -> !model.tables.containsKey(name))
         .forEach(name -> model.add(name, adopt(name, ExpectedItems.NONE, Map.of())));
+  }
+
+  /** The recovery has also resumed the TTL of the tables that an earlier one has restored. */
+  private boolean hadPausedTtl(LiveTable table) {
+    return plan.stream()
+        .anyMatch(
+            step ->
+                nameOf(step).equals(table.name)
+                    && step.action() == DisasterRecovery.Action.RESTORED
+                    && !step.pausedTtl().isEmpty());
   }
 
   private boolean hasSettledSince(Duration time) {

@@ -2,6 +2,7 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.kernel.SimulatedProcess;
+import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.world.Database;
 import io.stillpoint.simulator.world.Deployment;
 import io.stillpoint.simulator.world.Instance;
@@ -41,6 +42,10 @@ final class Faults {
   /** What the last rollback has replaced. Half of the rollbacks put it back. */
   private Optional<Dump> lastReplaced = Optional.empty();
 
+  /** The fault behind the last damage, until the recovery from it has ended. */
+  private Optional<Fault> unrepaired = Optional.empty();
+
+  private boolean ended = true;
   private long calls;
   private boolean homeIsMoving;
   private Optional<Damage> damage = Optional.empty();
@@ -66,6 +71,7 @@ final class Faults {
   }
 
   void arm(Fault fault) {
+    ended = false;
     int horizon = simulation.pick(HORIZONS).orElseThrow();
     armed.add(
         new Armed(
@@ -79,6 +85,21 @@ final class Faults {
       if (each.atCall() < calls && damage.isEmpty()) {
         armed.remove(each);
         strike(each, caller, destination);
+      }
+    }
+  }
+
+  /**
+   * Holds the armed faults back during a write, and lets them strike as soon as it has returned.
+   */
+  void strikeAfterWrite(Site site, LiveTable table) {
+    List<Armed> held = List.copyOf(armed);
+    armed.clear();
+    new Clients(simulation, site).write(table);
+    for (Armed each : held) {
+      if (damage.isEmpty()) {
+        Instance instance = each.pick(List.copyOf(table.instances));
+        strike(each, site.anyServer(), site.deployment.databases().get(instance));
       }
     }
   }
@@ -210,6 +231,7 @@ final class Faults {
   private void destroy(Armed fault, Damage done) {
     simulation.log("FAULT %s: %s", fault.fault(), done);
     struck.add(fault.fault());
+    unrepaired = Optional.of(fault.fault());
     damage = Optional.of(done);
   }
 
@@ -233,6 +255,12 @@ final class Faults {
     armed.forEach(each -> simulation.log("%s is disarmed before it has struck", each.fault()));
     armed.clear();
     List.copyOf(active).forEach(this::end);
+    ended = true;
+  }
+
+  /** Returns whether no fault has been armed since {@link #endAll}. */
+  boolean haveEnded() {
+    return ended;
   }
 
   /** Copies the target's databases, for later rollbacks and clones. */
@@ -253,6 +281,10 @@ final class Faults {
     homeIsMoving = true;
     moveTargets.add(destination);
     dumps.removeIf(dump -> mayBeHome(dump.contents().instance()));
+  }
+
+  void onRecovered() {
+    unrepaired = Optional.empty();
   }
 
   void onSettled() {
@@ -283,7 +315,7 @@ final class Faults {
   }
 
   List<Fault> active() {
-    return active.stream().map(Active::fault).toList();
+    return Stream.concat(active.stream().map(Active::fault), unrepaired.stream()).toList();
   }
 
   /** Returns all faults so far, oldest first. */

@@ -40,14 +40,21 @@ record MigrationCommands(Simulation simulation, Site site) {
     }
   }
 
-  /** Lets the application make its last write first. */
+  /** Lets the application make its last write first, which a fault follows half of the time. */
   void finish(TableName name) {
-    new Clients(simulation, simulation.source.orElseThrow()).write(simulation.sourceTable());
+    Site source = simulation.source.orElseThrow();
+    if (simulation.oneIn(2)) {
+      simulation.faults.arm(simulation.pick(Fault.TEMPORARY).orElseThrow());
+      simulation.faults.strikeAfterWrite(source, simulation.sourceTable());
+    } else {
+      new Clients(simulation, source).write(simulation.sourceTable());
+    }
     var before = (Table.Migrating) site.model.tables.get(name);
-    site.model.tables.put(
-        name,
-        new Table.Migrating(
-            before.acknowledged(), Optional.of(before.finishRequested().orElse(simulation.now()))));
+    // While the copy only follows, no earlier request to finish can excuse a missing write.
+    boolean following = stateOf(name).value() == Migrations.State.FOLLOWING;
+    Duration requested =
+        following ? simulation.now() : before.finishRequested().orElse(simulation.now());
+    site.model.tables.put(name, new Table.Migrating(before.acknowledged(), Optional.of(requested)));
     simulation.command(
         "migration:finish " + name,
         () ->
@@ -55,6 +62,15 @@ record MigrationCommands(Simulation simulation, Site site) {
                 Migrations.class,
                 migrations ->
                     migrations.finish(name.account(), name.name(), QUIET_SECONDS, false)));
+    // The shell's command waits for the result, unless the operator interrupts it.
+    if (!simulation.oneIn(4)) {
+      simulation.sleep(Duration.ofSeconds(2 * QUIET_SECONDS));
+    }
+  }
+
+  private Reply<Migrations.State> stateOf(TableName name) {
+    return site.call(
+        Migrations.class, migrations -> migrations.find(name.account(), name.name()).state());
   }
 
   void abort(TableName name) {
@@ -83,10 +99,7 @@ record MigrationCommands(Simulation simulation, Site site) {
   }
 
   private void adoptIfFinished(TableName name, Duration requested) {
-    Reply<Migrations.State> state =
-        site.call(
-            Migrations.class, migrations -> migrations.find(name.account(), name.name()).state());
-    if (state.value() == Migrations.State.FINISHED) {
+    if (stateOf(name).value() == Migrations.State.FINISHED) {
       LiveTable source = simulation.sourceTable();
       ExpectedItems expected =
           ExpectedItems.mixOf(

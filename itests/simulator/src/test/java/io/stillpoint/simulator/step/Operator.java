@@ -47,7 +47,7 @@ final class Operator {
   /** Spans the servers' longest interval between polls, so that no work is still undiscovered. */
   private static final int CALM_ROUNDS = 3;
 
-  private static final Pattern ACCEPT = Pattern.compile("backend:accept (\\w+)");
+  static final Pattern ACCEPT = Pattern.compile("backend:accept (\\w+)");
   private static final Pattern DELETE_OWNER = Pattern.compile("delete (deployments/\\S+)\\*");
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
@@ -165,11 +165,11 @@ final class Operator {
             instance -> {
               requireDamage(warning);
               reportedInstances.add(Instance.named(instance));
-              simulation.log(
-                  "backend:accept %s on %s: %s",
-                  instance,
-                  server,
-                  site.call(server, Recovery.class, recovery -> recovery.accept(instance, true)));
+              simulation.remedy(
+                  "backend:accept %s --discard-writes on %s".formatted(instance, server),
+                  () ->
+                      site.call(
+                          server, Recovery.class, recovery -> recovery.accept(instance, true)));
             });
     find(DELETE_OWNER, warning)
         .ifPresent(
@@ -186,8 +186,8 @@ final class Operator {
           .map(match -> new TableName(match.group(2), match.group(1)))
           .forEach(
               table ->
-                  simulation.log(
-                      "DeleteTable %s: %s", table, site.request(table, "DeleteTable", "")));
+                  simulation.remedy(
+                      "DeleteTable " + table, () -> site.request(table, "DeleteTable", "")));
     }
     if (warning.contains("Run key:create")) {
       new ServerCommands(simulation, site).createKey();
@@ -212,16 +212,18 @@ final class Operator {
         warning);
   }
 
-  /** Tries the remedies until one succeeds, those that keep most data first. */
+  /**
+   * Tries the remedies until one succeeds, those that keep most data first. A failure during a
+   * fault is no reason to give up more data.
+   */
   private void resolve(Disagreement found) {
     problems.add(found.toString());
+    boolean disturbed = !simulation.faults.haveEnded();
     for (String remedy :
         found.remedies().stream().sorted(Comparator.comparing(this::risk)).toList()) {
       requireDamage(found.toString());
       reportedTables.add(new TableName(found.account(), found.table()));
-      Reply<?> reply = apply(found, List.of(remedy.split(" ")));
-      simulation.log("%s: %s", remedy, reply);
-      if (reply.succeeded()) {
+      if (simulation.remedy(remedy, () -> apply(site, found, remedy)).succeeded() || disturbed) {
         return;
       }
     }
@@ -241,7 +243,9 @@ final class Operator {
     return Risk.DISCARDS_WRITES;
   }
 
-  private Reply<?> apply(Disagreement found, List<String> words) {
+  /** Runs one of the commands that a disagreement lists. */
+  static Reply<?> apply(Site site, Disagreement found, String remedy) {
+    List<String> words = List.of(remedy.split(" "));
     boolean discard = words.contains("--discard-writes");
     if (words.contains("--use")) {
       String instance = words.get(words.indexOf("--use") + 1);
@@ -268,10 +272,9 @@ final class Operator {
           "migration:abort %s: %s",
           table, site.run(Migrations.class, migrations -> migrations.abort(account, table)));
     } else if (migration.state() == Migrations.State.STOPPED) {
-      simulation.log(
-          "migration:resync %s: %s",
-          table,
-          site.run(Migrations.class, migrations -> migrations.resynchronize(account, table)));
+      simulation.remedy(
+          "migration:resync " + table,
+          () -> site.run(Migrations.class, migrations -> migrations.resynchronize(account, table)));
     } else if (migration.state() == Migrations.State.FOLLOWING
         && migration.lag().compareTo(INTERVAL) < 0) {
       return;

@@ -51,6 +51,9 @@ public record Plan(long seed, List<Step> steps) {
     for (int round = 0; round < ROUNDS; round++) {
       if (random.nextBoolean()) {
         steps.add(draw(faults, random));
+        if (random.nextInt(3) == 0) {
+          steps.add(new Step(Action.WRITE_BEFORE_FAULT, random.nextInt(STEP_SEEDS)));
+        }
       }
       Step command = draw(sequels.isEmpty() || random.nextBoolean() ? commands : sequels, random);
       steps.add(command);

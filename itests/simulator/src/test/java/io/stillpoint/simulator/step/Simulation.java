@@ -160,6 +160,7 @@ public final class Simulation {
   private void recover(Damage damage) {
     damageCount++;
     new DamageRecovery(this, damage).run();
+    faults.onRecovered();
     settle();
   }
 
@@ -203,9 +204,8 @@ public final class Simulation {
       backups().backUp(table).require();
     }
     int expectedBackups = target.model.backups.size() + target.model.startedBackups.size();
+    awaitBackups();
     withTable(table -> table.instances.size() == 1, table -> tables().swap(table).require());
-    sleep(Duration.ofSeconds(2));
-    backups().refresh();
     pick(target.model.backups)
         .ifPresent(
             backup -> {
@@ -223,18 +223,35 @@ public final class Simulation {
         "A backup or restore has failed without a fault");
   }
 
+  /** A cutover would end a backup that has no snapshot. The audit reports those that remain. */
+  private void awaitBackups() {
+    for (int seconds = 0; seconds < 60 && !target.model.startedBackups.isEmpty(); seconds++) {
+      sleep(Duration.ofSeconds(1));
+      backups().refresh();
+    }
+  }
+
   /** Runs an operator's command, and records the faults that were in effect meanwhile. */
   <T> Reply<T> command(String text, Supplier<Reply<T>> command) {
+    return command(preparing ? Optional.empty() : currentAction, text, command);
+  }
+
+  private <T> Reply<T> command(
+      Optional<Action> reportedAs, String text, Supplier<Reply<T>> command) {
     Set<Fault> overlapping = new HashSet<>(faults.active());
     int struckBefore = faults.struck().size();
     Reply<T> reply = command.get();
     log("%s: %s", text, reply);
     overlapping.addAll(faults.struck().subList(struckBefore, faults.struck().size()));
-    if (!preparing && reply.outcome() != Reply.Outcome.NOT_SENT) {
-      currentAction.ifPresent(
-          action -> coverage.addCommand(action, reply.succeeded(), overlapping));
+    if (reply.outcome() != Reply.Outcome.NOT_SENT) {
+      reportedAs.ifPresent(action -> coverage.addCommand(action, reply.succeeded(), overlapping));
     }
     return reply;
+  }
+
+  /** Like {@link #command}, for one that a server's message or a guide has asked for. */
+  <T> Reply<T> remedy(String text, Supplier<Reply<T>> command) {
+    return command(Optional.of(Action.FOLLOW_REMEDY), text, command);
   }
 
   /** Runs commands that only prepare the current action or its table, and that the report omits. */

@@ -106,6 +106,7 @@ record TableCommands(Simulation simulation, Site site) {
       table.consumer = Optional.empty();
     } else if (setting == Setting.TTL) {
       table.unexpired.clear();
+      table.ttlWasTurnedOff |= !on && reply.succeeded();
     } else if (setting == Setting.RECOVERY) {
       table.archived = Optional.empty();
       table.restorableFrom = Optional.empty();
