@@ -2,6 +2,7 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.DisasterRecovery.TableStep;
+import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.simulator.model.ExpectedItems;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Model;
@@ -80,7 +81,28 @@ final class DamageRecovery {
                 "backup:restore --all: %s %s %s %s",
                 nameOf(step), step.action(), step.source(), step.note()));
     Operator.awaitCalm(simulation, List.of(operator));
-    site.run(DisasterRecovery.class, recovery -> recovery.resumeTtl(request)).require();
+    if (!resumeTtl(request).succeeded()) {
+      finishSwapsThatBlockTtl();
+      resumeTtl(request).require();
+    }
+  }
+
+  private Reply<?> resumeTtl(DisasterRecovery.Request request) {
+    return site.run(DisasterRecovery.class, recovery -> recovery.resumeTtl(request));
+  }
+
+  /** A table of an earlier recovery can be in a swap by now, which forbids a change of its TTL. */
+  private void finishSwapsThatBlockTtl() {
+    for (TableStep step : plan) {
+      if (!step.pausedTtl().isEmpty()) {
+        simulation.remedy(
+            "swap:finish " + nameOf(step),
+            () ->
+                site.run(
+                    Swaps.class, swaps -> swaps.finish(step.account(), List.of(step.table()))));
+      }
+    }
+    Operator.awaitCalm(simulation, List.of(operator));
   }
 
   private Reply<DisasterRecovery.Plan> startRestores(DisasterRecovery.Request request) {
