@@ -20,9 +20,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -265,12 +263,14 @@ class OpenAndDeleteTest {
     }
   }
 
-  /** Alternately starts a delete during an open and an open during a delete. Either may win. */
+  /**
+   * Alternately starts a delete during an open and an open during a delete. Either may win, even
+   * every time; the tests above force each outcome.
+   */
   @Test
   @Tag("PG-6")
   @Tag("properties")
   void racingOpensAndDeletesLeaveNoOrphans() throws Exception {
-    Set<Optional<TableState>> outcomes = new HashSet<>();
     for (int i = 0; i < PAIRS; i++) {
       StoredTable table = fixture.create("Cities");
       fixture.load(table, 0, 20, 10);
@@ -286,14 +286,12 @@ class OpenAndDeleteTest {
         deleted.complete(delete.get());
         read.get().get(30, TimeUnit.SECONDS);
       }
-      outcomes.add(deleted.get(30, TimeUnit.SECONDS));
+      deleted
+          .get(30, TimeUnit.SECONDS)
+          .ifPresent(state -> assertEquals(TableState.DELETING, state));
       awaitDeleted(table.id());
       assertNoOrphans();
     }
-    assertEquals(
-        Set.of(Optional.empty(), Optional.of(TableState.DELETING)),
-        outcomes,
-        "[PG-6/both] some deletes complete immediately and others are deferred");
   }
 
   private static Runnable once(Runnable action) {
