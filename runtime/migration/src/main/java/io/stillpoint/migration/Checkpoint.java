@@ -218,10 +218,13 @@ final class Checkpoint {
     backlog = new Backlog(backlog.synced(), dirty);
   }
 
-  /** Records that the stream is applied up to a time, which says nothing while a gap is open. */
+  /**
+   * Records that the stream is applied up to a time, which says nothing while a gap is open. The
+   * time goes back when a clock is corrected.
+   */
   void advanceTo(Instant time) {
     boolean gap = state instanceof Comparing comparing && !comparing.caughtUp();
-    if (!gap && (backlog.synced() == null || time.isAfter(backlog.synced()))) {
+    if (!gap) {
       backlog = new Backlog(time, backlog.dirty());
     }
   }

@@ -20,6 +20,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -100,7 +101,9 @@ final class MigrationReporter {
       problem = unsigned.get();
       code = Problem.Code.FAILURE;
     }
-    Duration lag = since(requireNonNullElse(checkpoint.backlog().synced(), table.created()));
+    Instant synced = requireNonNullElse(checkpoint.backlog().synced(), table.created());
+    // A time in the future comes from a wrong clock, and must not pass for no lag.
+    Duration lag = Duration.between(synced, context.now()).abs().truncatedTo(ChronoUnit.MILLIS);
     return Optional.of(
         new Summary(
             table.account(),

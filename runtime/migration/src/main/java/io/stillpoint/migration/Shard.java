@@ -190,7 +190,11 @@ final class Shard {
 
     boolean reachedPresent = !advanced && emptyPagesNeeded == 0;
     Instant reached = reachedPresent ? now : position;
-    readTo = reached.isAfter(readTo) ? reached : readTo;
+    // A time in the future comes from a wrong clock, and would pass for a quiet source.
+    boolean correctsClock = readTo.isAfter(now) && (reachedPresent || advanced);
+    if (reached.isAfter(readTo) || correctsClock) {
+      readTo = reached;
+    }
     return changed;
   }
 

@@ -769,6 +769,24 @@ class MigrationTest {
   }
 
   @Test
+  void showsLagAfterClockWasAhead() {
+    clock.setWallClockError(Duration.ofHours(1));
+    start(0);
+    awaitState("FOLLOWING");
+    clock.setWallClockError(Duration.ZERO);
+    until("it has caught up", () -> status().lag().toMinutes() == 0);
+
+    target.afterCall =
+        operation -> {
+          throw new TransientException("stalled");
+        };
+    until("its steps fail", () -> status().problem().contains("stalled"));
+    clock.setWallClockError(Duration.ofMinutes(5));
+
+    assertTrue(status().lag().toMinutes() >= 5, status()::toString);
+  }
+
+  @Test
   @Tag("slow")
   void resumesAQuietShardForDays() {
     start(0);
