@@ -172,6 +172,49 @@ class DisasterRecoveryTest extends DeploymentsFixture {
   }
 
   @Test
+  void resumesTtlOfTableThatOwnStateAlreadyLists() {
+    BackupServer server = start("server");
+    server.createTable("Music", 2, 1);
+    server.client.ok(
+        "UpdateTimeToLive",
+        "{'TableName':'Music','TimeToLiveSpecification':{'Enabled':true,'AttributeName':'ttl'}}");
+    backUp(server, "Music");
+    delete(server, "Music");
+    server.saver.run();
+    Request own = new Request(server.service.deployment(), null, null, true);
+    recover(server, own);
+    server.saver.run();
+
+    server.recovery.resumeTtl(own);
+
+    assertEquals(
+        Optional.of("ttl"),
+        definition(server, "Music").setting(TimeToLive.SETTING).map(TimeToLive::attribute));
+  }
+
+  @Test
+  void keepsPausedTtlThroughSecondLoss() {
+    BackupServer first = start("first");
+    createAndBackUp(first, "Music", 2);
+    first.client.ok(
+        "UpdateTimeToLive",
+        "{'TableName':'Music','TimeToLiveSpecification':{'Enabled':true,'AttributeName':'ttl'}}");
+    saveAndLose(first);
+    BackupServer second = start("second");
+    recover(second, ALL);
+    Request fromSecond = new Request(second.service.deployment(), null, null, false);
+    saveAndLose(second);
+    BackupServer third = start("third");
+    recover(third, fromSecond);
+
+    third.recovery.resumeTtl(fromSecond);
+
+    assertEquals(
+        Optional.of("ttl"),
+        definition(third, "Music").setting(TimeToLive.SETTING).map(TimeToLive::attribute));
+  }
+
+  @Test
   void doesNotResumeTtlThatClientHasTurnedOff() {
     String ttl =
         "{'TableName':'Music','TimeToLiveSpecification':{'Enabled':%s,'AttributeName':'ttl'}}";

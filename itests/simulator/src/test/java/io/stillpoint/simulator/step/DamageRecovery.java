@@ -81,10 +81,12 @@ final class DamageRecovery {
                 "backup:restore --all: %s %s %s %s",
                 nameOf(step), step.action(), step.source(), step.note()));
     Operator.awaitCalm(simulation, List.of(operator));
-    if (!resumeTtl(request).succeeded()) {
+    Reply<?> resumed = resumeTtl(request);
+    if (!resumed.succeeded() && resumed.error().contains("swap")) {
       finishSwapsThatBlockTtl();
-      resumeTtl(request).require();
+      resumed = resumeTtl(request);
     }
+    resumed.require();
   }
 
   private Reply<?> resumeTtl(DisasterRecovery.Request request) {
@@ -161,13 +163,13 @@ final class DamageRecovery {
         .forEach(name -> model.add(name, adopt(name, ExpectedItems.NONE, Map.of())));
   }
 
-  /** The recovery has also resumed the TTL of the tables that an earlier one has restored. */
+  /** Returns whether the plan has promised to resume a table's TTL. */
   private boolean hadPausedTtl(LiveTable table) {
     return plan.stream()
         .anyMatch(
             step ->
                 nameOf(step).equals(table.name)
-                    && step.action() == DisasterRecovery.Action.RESTORED
+                    && step.action() != DisasterRecovery.Action.BLOCKED
                     && !step.pausedTtl().isEmpty());
   }
 
@@ -212,6 +214,9 @@ final class DamageRecovery {
             && damage instanceof Damage.LostDeployment
             && hasSettledSince(table.reconfigured);
     LiveTable recovered = adopt(table.name, expected, keepsSettings ? table.settings : Map.of());
+    if (hadPausedTtl(table) && !(keepsSettings && table.ttlWasTurnedOff)) {
+      recovered.settings.put(Setting.TTL, true);
+    }
     if (!table.versions.current().containsAll(recovered.versions.current())) {
       requireLossReported(table);
     }

@@ -136,7 +136,8 @@ public interface DisasterRecovery {
 
   /**
    * Enables TTL on the RESTORED tables that had it, which deletes their expired items. Leaves out
-   * those on which it has been turned off since.
+   * those on which it has been turned off since. If it fails for some tables, it still tries the
+   * others, and then throws one error that names each.
    */
   void resumeTtl(Request request);
 }

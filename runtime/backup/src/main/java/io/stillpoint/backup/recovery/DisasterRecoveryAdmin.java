@@ -9,6 +9,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -174,18 +175,28 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   @Override
   public void resumeTtl(Request request) {
+    List<String> failures = new ArrayList<>();
     for (TableStep step : plan(request).tables()) {
       if (step.action() == Action.RESTORED && !step.pausedTtl().isEmpty()) {
 
-        AdminErrors.translate(
-            STATUS_COMMAND,
-            () ->
-                tables.alter(
-                    step.account(),
-                    enableTtl(step.table(), step.pausedTtl()),
-                    TableData.defaultDeadline()));
+        try {
+          resumeTtl(step);
+        } catch (AdminException e) {
+          failures.add(
+              "Cannot resume the TTL of '%s' of account %s: %s"
+                  .formatted(step.table(), step.account(), e.getMessage()));
+        }
       }
     }
+    if (!failures.isEmpty()) {
+      throw new AdminException(String.join(" ", failures));
+    }
+  }
+
+  private void resumeTtl(TableStep step) {
+    UpdateTimeToLive request = enableTtl(step.table(), step.pausedTtl());
+    AdminErrors.translate(
+        STATUS_COMMAND, () -> tables.alter(step.account(), request, TableData.defaultDeadline()));
   }
 
   /** Builds the request from JSON, because a slow update is stored and resumed in that form. */

@@ -77,7 +77,10 @@ final class TableRecovery {
     TableInfo existing = findExisting();
     SavedState.Table saved = choice.saved();
     if (existing != null && saved != null && existing.definition().id().equals(saved.id())) {
-      return step(Action.SKIP, "It has not been lost.");
+      // This deployment's own state lists a recovered table within seconds.
+      return isBeingRecovered(existing)
+          ? describeRecovered(existing)
+          : step(Action.SKIP, "It has not been lost.");
     }
     RestoreSource source = choice.source();
     if (source == null) {
@@ -89,7 +92,7 @@ final class TableRecovery {
     }
     TableDefinition definition = selector.latestDefinition(source, saved);
     settings = RecoveredTable.describeSettings(definition);
-    pausedTtl = definition.setting(TimeToLive.SETTING).map(TimeToLive::attribute).orElse("");
+    pausedTtl = ttlAttribute(definition).orElse("");
     if (existing != null) {
       return describeExisting(existing, source);
     }
@@ -97,6 +100,13 @@ final class TableRecovery {
       return step(Action.BLOCKED, choice.problem());
     }
     return restore(source, definition, mode);
+  }
+
+  /** A table can be lost again before its TTL has been resumed. */
+  private static Optional<String> ttlAttribute(TableDefinition lost) {
+    return lost.setting(TimeToLive.SETTING)
+        .map(TimeToLive::attribute)
+        .or(() -> lost.setting(RestoreSummary.PAUSED_TTL));
   }
 
   private @Nullable TableInfo findExisting() {
@@ -120,6 +130,15 @@ final class TableRecovery {
         .equals(Optional.of(source.table().id()));
   }
 
+  /** Returns whether a table still awaits its items or its TTL from a recovery. */
+  private static boolean isBeingRecovered(TableInfo table) {
+    return switch (table.status()) {
+      case CREATING -> table.definition().setting(RestoreSummary.ORIGIN).isPresent();
+      case DELETING -> false;
+      default -> table.definition().setting(RestoreSummary.PAUSED_TTL).isPresent();
+    };
+  }
+
   private TableStep explainMissingSource() {
     if (!choice.problem().isEmpty()) {
       return step(Action.BLOCKED, choice.problem());
@@ -141,14 +160,14 @@ final class TableRecovery {
       return step(
           Action.BLOCKED, "Another table has this name. Delete it, or restore to a new name.");
     }
+    return describeRecovered(existing);
+  }
+
+  private TableStep describeRecovered(TableInfo existing) {
     TableDefinition table = existing.definition();
     instance = existing.instance();
     time = table.setting(RestoreSummary.SETTING).map(RestoreSummary::time).orElse(null);
-    if (table.setting(TimeToLive.SETTING).isPresent()
-        || table.setting(RestoreSummary.DISABLED_TTL).isPresent()) {
-      // TTL has been resumed, and is the clients' to change from then on.
-      pausedTtl = "";
-    }
+    pausedTtl = table.setting(RestoreSummary.PAUSED_TTL).orElse("");
     if (existing.status() != TableStatus.CREATING) {
       return step(Action.RESTORED, "");
     }
@@ -226,7 +245,8 @@ final class TableRecovery {
         .operations()
         .planRestore(definition, BackupAdmin.target(choice.table().name()), summary)
         .table()
-        .with(RestoreSummary.ORIGIN, source.table().id());
+        .with(RestoreSummary.ORIGIN, source.table().id())
+        .with(RestoreSummary.PAUSED_TTL, ttlAttribute(definition).orElse(null));
   }
 
   private static BackupJob withSource(BackupJob job, RestoreSource source) {

@@ -37,12 +37,12 @@ public record RestoreSummary(String backupArn, String tableArn, Instant time) {
           fields -> TableId.of(fields.text("table")));
 
   /**
-   * The attribute on which a client has turned TTL off since the table was recovered. A later
-   * recovery must not take that TTL for a paused one.
+   * The attribute of the TTL that disaster recovery has left off, so that nothing expires before
+   * the operator has checked the data. Enabling TTL removes it.
    */
-  public static final TableSetting<String> DISABLED_TTL =
+  public static final TableSetting<String> PAUSED_TTL =
       new TableSetting<>(
-          "disabledTtl",
+          "pausedTtl",
           attribute -> Map.of("attribute", AttributeValue.s(attribute)),
           fields -> fields.text("attribute"));
 }

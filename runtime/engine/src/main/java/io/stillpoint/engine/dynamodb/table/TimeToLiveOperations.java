@@ -65,14 +65,12 @@ public record TimeToLiveOperations(TableOperations tables) {
           "TimeToLive is already " + (request.enabled() ? "enabled" : "disabled"));
     }
     if (!request.enabled()) {
-      TableDefinition disabled = definition.with(TimeToLive.SETTING, null);
-      return definition.setting(RestoreSummary.ORIGIN).isPresent()
-          ? disabled.with(RestoreSummary.DISABLED_TTL, request.attributeName())
-          : disabled;
+      return definition.with(TimeToLive.SETTING, null);
     }
     int space = definition.nextSpace();
     return definition
         .withIndexes(definition.indexes(), space + 1)
+        .with(RestoreSummary.PAUSED_TTL, null)
         .with(TimeToLive.SETTING, new TimeToLive(request.attributeName(), space, true));
   }
 
