@@ -113,6 +113,21 @@ class DeletedTableRecoveryTest extends BackupFixture {
   }
 
   @Test
+  void leavesTableThatLosesItsRegistrationBeforeLastArchiving() {
+    server.engine.setTransitionDelay(backend.storage(), Duration.ofSeconds(30));
+    server.client.ok("DeleteTable", NAME);
+    server.engine.registry.remove(
+        TestEngine.ACCOUNT, TABLE, server.stored(TABLE).id(), TestEngine.deadline());
+    server.engine.clock.advance(Duration.ofSeconds(30));
+
+    server.engine.clock.advanceUntil(
+        "the deletion is given up",
+        () -> server.engine.control.lifecycle().activeIntents(TestEngine.deadline()).isEmpty());
+
+    assertEquals(TABLE, server.stored(TABLE).name());
+  }
+
+  @Test
   void waitsForFailingStoreUntilRecoveryIsDisabled() throws IOException {
     server.engine.setTransitionDelay(backend.storage(), Duration.ofSeconds(30));
     server.client.ok("DeleteTable", NAME);

@@ -244,6 +244,30 @@ class LatestDataTest extends DeploymentsFixture {
     assertEquals(2 + 1, next.contents("FarMusic").size());
   }
 
+  /** An outdated copy has started an archive, while the right copy's archiver kept its state. */
+  @Test
+  void overtakesArchiveOfOutdatedCopyAfterRecovery() {
+    BackupServer server = start("server");
+    server.createTable("Music", 2, 1);
+    enableRecovery(server, "Music");
+    archive(server, "Music");
+    BackupStore store = server.context.stores().store();
+    var right = server.recovery.archives().get(0);
+    String key = right.folder() + "archive.json";
+    String content = JsonFields.parse(store.get(key).orElseThrow()).text("content");
+    putManifest(
+        store,
+        key.replace(right.id(), "1-outdated"),
+        content.replace(right.id(), "1-outdated").replaceFirst("\"era\":\\d+", "\"era\":9"));
+
+    // Like backend:recover, this gives the right copy a new revision.
+    server.client.ok("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}");
+    put(server, 2, 5);
+    archive(server, "Music");
+
+    assertLatest(5, server);
+  }
+
   @Test
   void asksIfArchivesWithoutPositionsCompete() throws IOException {
     Path right = folder.resolve("right.db");
@@ -329,10 +353,14 @@ class LatestDataTest extends DeploymentsFixture {
       String content = JsonFields.parse(store.get(key).orElseThrow()).text("content");
       String earlier = content.replaceFirst(",\"position\":\\{[^}]*}", "");
       assertNotEquals(content, earlier);
-      JsonWriter manifest = new JsonWriter().object().member("format", 1);
-      manifest.member("sha256", Bytes.utf8(earlier).sha256().hex()).member("content", earlier);
-      store.put(key, manifest.endObject().toBytes());
+      putManifest(store, key, earlier);
     }
+  }
+
+  private static void putManifest(BackupStore store, String key, String content) {
+    JsonWriter manifest = new JsonWriter().object().member("format", 1);
+    manifest.member("sha256", Bytes.utf8(content).sha256().hex()).member("content", content);
+    store.put(key, manifest.endObject().toBytes());
   }
 
   private BackupServer startWithFarInstance(TestBackend far) {

@@ -129,6 +129,9 @@ public final class ArchiveCheck extends Check {
       awaited =
           logs.withLog(
               table, log -> logs.sequencer().catchUp(log, until) ? log.head().time() : NO_TIME);
+    } else {
+      // A rollback can take the log's time back from a future that a wrong clock had shown.
+      awaited = Math.min(awaited, logs.withLog(table, log -> log.head().time()));
     }
     Optional<Archive> archive =
         findArchive(table)

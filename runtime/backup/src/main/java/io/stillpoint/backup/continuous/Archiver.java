@@ -47,8 +47,8 @@ final class Archiver implements TablePoller.Task {
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
   private @Nullable Archive starting;
 
-  /** The ID of the archive of this archiver's last pass. */
-  private @Nullable String continued;
+  /** What the last run has continued, or null if it has committed no pass. */
+  private @Nullable Continuation continued;
 
   /** Identifies the checkpoint that the last run read, and changes with every commit. */
   private @Nullable Expectation lastSeen;
@@ -60,6 +60,13 @@ final class Archiver implements TablePoller.Task {
   private volatile @Nullable Long lastPassNanos;
 
   private final Throttle baseCopyRate;
+
+  /** An archive and the copy of the table that feeds it. A recovery changes the revision. */
+  private record Continuation(String archiveId, String instance, long revision) {
+    Continuation(Archive archive, TableHandle copy) {
+      this(archive.id(), copy.instance(), copy.revision());
+    }
+  }
 
   /** What a run reads from the table's database before it decides what to do. */
   private record Observation(
@@ -94,6 +101,8 @@ final class Archiver implements TablePoller.Task {
 
   @Override
   public synchronized Duration run() {
+    Continuation last = continued;
+    continued = null;
     Observation seen =
         context
             .logs()
@@ -129,8 +138,9 @@ final class Archiver implements TablePoller.Task {
       progress.abandon();
       return INTERVAL;
     }
+    boolean interrupted = !new Continuation(state.archive(), seen.copy()).equals(last);
     return resumable
-        ? advance(withPosition(state, seen, store), seen, store, location)
+        ? advance(withPosition(state, seen, store, interrupted), seen, store, location)
         : start(seen, store, location);
   }
 
@@ -196,13 +206,14 @@ final class Archiver implements TablePoller.Task {
    * use it. A rolled-back or copied database may have written a higher one, but only if this
    * archiver's passes were interrupted or the timeline has changed.
    */
-  private ArchiverState withPosition(ArchiverState state, Observation seen, BackupStore store) {
+  private ArchiverState withPosition(
+      ArchiverState state, Observation seen, BackupStore store, boolean interrupted) {
     Archive archive = state.archive();
     Position position = archive.position();
     if (position == null) {
       // An earlier version of Stillpoint has written the archive.
       position = new Predecessors(store, table).next(context.deployment().get());
-    } else if (!archive.id().equals(continued)
+    } else if (interrupted
         || !state.server().equals(context.server())
         || !Objects.equals(position.timeline(), seen.timeline())) {
       position = new Predecessors(store, table).resumed(archive.id(), position);
@@ -258,7 +269,7 @@ final class Archiver implements TablePoller.Task {
     if (!commit(checkpoint, pass.nextChunk(), next)) {
       return INTERVAL;
     }
-    continued = next.archive().id();
+    continued = new Continuation(next.archive(), seen.copy());
     progress.recordPass(seen.copy(), state, next, pass.copiedItems());
     next.archive().publish(store);
     published = next.archive();

@@ -145,9 +145,9 @@ public record SavedState(
     store.put(ROOT + deployment + SUFFIX, codec(deployment).encode(this));
   }
 
-  /** Returns whether the states would be stored alike if they had the same time. */
+  /** Returns whether the states differ in nothing but their times. */
   public boolean matches(SavedState other) {
-    return codec(deployment).encode(this).equals(codec(deployment).encode(other.withTime(time)));
+    return equals(other.withTime(time));
   }
 
   private SavedState withTime(Instant newTime) {

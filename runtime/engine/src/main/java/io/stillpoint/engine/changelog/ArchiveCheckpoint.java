@@ -15,7 +15,7 @@ import java.util.List;
  * @param expectation holds while the stored checkpoint is the one that was read
  */
 public record ArchiveCheckpoint(long nextChunk, Bytes state, Expectation expectation) {
-  private static final EntryKey KEY = new EntryKey(Bytes.utf8("archive"), Bytes.EMPTY);
+  static final EntryKey KEY = new EntryKey(Bytes.utf8("archive"), Bytes.EMPTY);
 
   public static ArchiveCheckpoint read(ChangeLog log) {
     Entry entry = log.read(KEY);

@@ -26,6 +26,7 @@ import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.support.concurrent.Stages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -128,6 +129,18 @@ public record ChangeLog(
     long pending = newest.isEmpty() ? 0 : OutboxKey.of(newest.get(0)).time();
     // Read the head again: a record may have moved to the log before the outbox was read.
     return Math.max(pending, head().time()) + 1;
+  }
+
+  /**
+   * Gives up the records of a log that may have gaps, and makes the archiver start a new archive.
+   * Nobody else may use the log meanwhile. The chunks stay until the table is deleted.
+   */
+  public void discard() {
+    LogHead head = head();
+    commit(
+        List.of(
+            put(LogHead.KEY, Expectation.any(), head.trimmedTo(head.next(), Map.of()).encode()),
+            delete(ArchiveCheckpoint.KEY, Expectation.any())));
   }
 
   /** Reads a page of any space of the table. */

@@ -59,10 +59,25 @@ public record ChangeLogSettings(
   /** Adds an enabled stream and forgets the expired ones. No stream may be enabled. */
   public ChangeLogSettings withNewStream(
       StreamDefinition.ViewType viewType, int shards, Instant now) {
-    long id = Math.max(now.toEpochMilli(), latestStream().map(StreamDefinition::id).orElse(0L) + 1);
     List<StreamDefinition> next = new ArrayList<>(readableStreams(now));
-    next.add(new StreamDefinition(id, viewType, null, shards, TableTags.NONE));
+    next.add(new StreamDefinition(nextStreamId(now), viewType, null, shards, TableTags.NONE));
     return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
+  }
+
+  /** Forgets all streams. An enabled one gets a successor that differs only in its ID. */
+  public ChangeLogSettings withStreamReplaced(Instant now) {
+    List<StreamDefinition> next =
+        enabledStream().stream()
+            .map(
+                old ->
+                    new StreamDefinition(
+                        nextStreamId(now), old.viewType(), null, old.shards(), old.tags()))
+            .toList();
+    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
+  }
+
+  private long nextStreamId(Instant now) {
+    return Math.max(now.toEpochMilli(), latestStream().map(StreamDefinition::id).orElse(0L) + 1);
   }
 
   public ChangeLogSettings withStreamDisabled(Instant now) {

@@ -226,7 +226,7 @@ final class TableDeletion {
   @Nullable Instant resume(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
     boolean validated = intent.equals(deletions.get(qualifiedName(definition)));
-    if (!validated && mustKeepTable(intent, deadline)) {
+    if ((!validated && mustKeepTable(intent, deadline)) || cannotBeArchived(intent, deadline)) {
       intents.complete(intent, "given up", defaultDeadline());
       return null;
     }
@@ -318,6 +318,20 @@ final class TableDeletion {
                         || current.definition().deletionProtection()
                         || (definition.isMigrating() && !current.definition().isMigrating()))
             .isPresent();
+  }
+
+  /**
+   * Returns whether a table awaits its last archiving, but has lost its registration in a restore
+   * of the metadata store. No archiver reaches it, so it is left to {@code backend:recover}.
+   */
+  private boolean cannotBeArchived(TableIntent intent, Deadline deadline) {
+    TableDefinition definition = intent.definition();
+    return ChangeLogSettings.of(definition).hasRecovery()
+        && registry
+            .find(definition.account(), definition.name(), defaultDeadline())
+            .filter(row -> row.table().equals(intent.table()))
+            .isEmpty()
+        && locator.describe(intent.instance(), intent.table(), deadline).isPresent();
   }
 
   private static String qualifiedName(TableDefinition definition) {

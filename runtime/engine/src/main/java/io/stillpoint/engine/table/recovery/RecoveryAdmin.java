@@ -237,7 +237,11 @@ public final class RecoveryAdmin implements Recovery {
               + describe(copy)
               + ", which may lack acknowledged writes. Add --discard-writes to serve it anyway.");
     }
-    apply(name, instance, dryRun, () -> new CopyActivation(registry, tables).activate(table, copy));
+    apply(
+        name,
+        instance,
+        dryRun,
+        () -> new CopyActivation(backends, registry, tables).activate(table, copy));
   }
 
   @Override

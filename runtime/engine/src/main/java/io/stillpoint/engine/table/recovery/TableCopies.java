@@ -92,8 +92,8 @@ public record TableCopies(
     if (serving.instance().equals(requireRegistration().instance())) {
       return serving.swap() != null && swap == null;
     }
-    // The table has cut over, and only a running swap will still update the registration.
-    return swap == null || !swap.running();
+    // The table has cut over, and only a running swap to there will still update the registration.
+    return swap == null || !swap.running() || !swap.instances().contains(serving.instance());
   }
 
   public boolean disagrees() {

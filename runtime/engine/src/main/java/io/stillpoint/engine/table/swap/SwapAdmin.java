@@ -229,6 +229,12 @@ public final class SwapAdmin implements Swaps {
     SwapPreconditions preconditions = new SwapPreconditions(context);
     Set<String> violations = new LinkedHashSet<>();
     for (SwapRecord record : records) {
+      if (record.members().stream()
+          .allMatch(each -> context.registration(record, each).isEmpty())) {
+        violations.add(
+            "The table '%s' of this swap has been deleted. Run swap:finish to delete its old copy."
+                .formatted(record.members().get(0).name()));
+      }
       for (Member member : record.members()) {
         // A table that was deleted, or that a recovery has already returned, does not move.
         context

@@ -122,6 +122,11 @@ final class SwapPlanner {
     SwapRecord other = openSwaps(member).filter(swap -> !isStuck(swap)).findFirst().orElse(null);
     if (other != null) {
       Member busy = other.member(member.name()).orElseThrow();
+      if (other.state() == State.CUT_OVER && !busy.table().equals(member.table())) {
+        return List.of(
+            "The swap of an earlier table named '%s' is still open. Run swap:finish to delete that table's old copy."
+                .formatted(busy.name()));
+      }
       String advice =
           switch (other.state()) {
             case CUT_OVER -> "Run swap:finish to end it, or swap:back to move the table back.";

@@ -31,9 +31,14 @@ import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.job.JobAdmin;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotAdmin;
 import io.stillpoint.engine.snapshot.SnapshotSource;
+import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableSwap;
 import java.lang.reflect.InvocationTargetException;
@@ -751,6 +756,88 @@ class SwapTest {
     server.awaitSettled("Music");
     server.finish("Music");
     server.create("Music");
+  }
+
+  @Test
+  void doesNotTakeSwapOfDeletedTableForThatOfNamesake() {
+    server.createWithItems("Music");
+    swap("Music");
+    server.awaitState("Music", "CUT_OVER");
+    server.loseTable("right", "Music");
+    server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
+    server.client.ok("DeleteTable", "{'TableName':'Music'}");
+    await(
+        "DeleteTable has completed",
+        () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
+    server.create("Music");
+
+    AdminException back =
+        assertThrows(
+            AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
+    AdminException begin = assertThrows(AdminException.class, () -> swap("Music"));
+
+    assertTrue(back.getMessage().contains("has been deleted"), back::getMessage);
+    assertTrue(begin.getMessage().contains("an earlier table"), begin::getMessage);
+    server.finish("Music");
+    swap("Music");
+    server.awaitState("Music", "CUT_OVER");
+  }
+
+  /** The old copy has received items, but perhaps not their change records. */
+  @Test
+  void startsNewStreamAndArchiveOnCopyWhoseCatchUpWasInterrupted() {
+    server.createWithItems("Music");
+    server.client.ok(
+        "UpdateTable",
+        "{'TableName':'Music','StreamSpecification':{'StreamEnabled':true,'StreamViewType':'KEYS_ONLY'}}");
+    server.awaitActive("Music");
+    ChangeLog before = logOn("left");
+    assertTrue(ArchiveCheckpoint.read(before).replace(before, 0, Bytes.utf8("old archive")));
+    swap("Music");
+    server.awaitState("Music", "CUT_OVER");
+    server.put("Music", 5, "after");
+    crashAt(SwapStep.CAUGHT_UP, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
+    server.loseTable("right", "Music");
+    server = open();
+    server.awaitProblem("Music", "backend:recover");
+
+    server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
+
+    server.awaitSettled("Music");
+    await(
+        "the indexes are backfilled",
+        () -> !server.client.ok("DescribeTable", "{'TableName':'Music'}").contains("CREATING"));
+    ChangeLog after = logOn("left");
+    assertEquals(Bytes.EMPTY, ArchiveCheckpoint.read(after).state());
+    assertNotEquals(before.settings().enabledStream(), after.settings().enabledStream());
+    assertEquals(after.settings().enabledStream().stream().toList(), after.settings().streams());
+    assertTrue(server.get("Music", 5).contains("'after'"));
+  }
+
+  private ChangeLog logOn(String instance) {
+    return new ChangeLog(
+        server.copyOn(instance, "Music").toHandle(),
+        instances.get(instance).storage(),
+        TableData::defaultDeadline);
+  }
+
+  /** A restored metadata store knows only an earlier swap, which had another target. */
+  @Test
+  void reportsCutoverThatRunningSwapDoesNotExplain() {
+    server.createWithItems("Music");
+    swap("Music");
+    server.awaitState("Music", "CUT_OVER");
+    LocatedTable old = server.copyOn("left", "Music");
+
+    TableCopies copies =
+        new TableCopies(
+            new TableRegistration(SwapServer.ACCOUNT, "Music", old.stored().id(), "left", 0, 1),
+            List.of(old, server.copyOn("right", "Music")),
+            instances.keySet(),
+            Set.of(),
+            new TableCopies.OpenSwap(Set.of("left", "volatile"), true));
+
+    assertEquals(TableCopies.Diagnosis.UNRECORDED_SWAP, copies.diagnose());
   }
 
   private void crashDuringSwapBack() {
