@@ -151,10 +151,15 @@ record BackupCommands(Simulation simulation, Site site) {
                             null,
                             target.name(),
                             instance)));
+    String subject = "The result of " + command;
+    // A clock that is set back can date a write before an earlier one to another item.
+    boolean mayBeReordered = time != null && simulation.faults.hadWrongClock();
     expect(
         target,
         reply,
-        ExpectedItems.oneOf("The result of " + command, versions),
+        mayBeReordered
+            ? ExpectedItems.mixOf(subject, versions)
+            : ExpectedItems.oneOf(subject, versions),
         restoredSettings(table, simulation.now()));
     return reply;
   }

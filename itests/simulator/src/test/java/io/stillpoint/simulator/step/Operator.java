@@ -223,7 +223,8 @@ final class Operator {
         found.remedies().stream().sorted(Comparator.comparing(this::risk)).toList()) {
       requireDamage(found.toString());
       reportedTables.add(new TableName(found.account(), found.table()));
-      if (simulation.remedy(remedy, () -> apply(site, found, remedy)).succeeded() || disturbed) {
+      if (simulation.remedy(remedy, () -> apply(site, site.anyServer(), found, remedy)).succeeded()
+          || disturbed) {
         return;
       }
     }
@@ -244,20 +245,23 @@ final class Operator {
   }
 
   /** Runs one of the commands that a disagreement lists. */
-  static Reply<?> apply(Site site, Disagreement found, String remedy) {
+  static Reply<?> apply(Site site, Server server, Disagreement found, String remedy) {
     List<String> words = List.of(remedy.split(" "));
     boolean discard = words.contains("--discard-writes");
     if (words.contains("--use")) {
       String instance = words.get(words.indexOf("--use") + 1);
       return site.run(
+          server,
           Recovery.class,
           recovery -> recovery.use(found.account(), found.table(), instance, discard, false));
     } else if (words.contains("--forget")) {
       return site.run(
+          server,
           Recovery.class,
           recovery -> recovery.forget(found.account(), found.table(), discard, false));
     } else if (words.get(0).equals("table:reclaim")) {
-      return site.call(Tables.class, tables -> tables.reclaim(words.get(1), List.of(words.get(2))));
+      return site.call(
+          server, Tables.class, tables -> tables.reclaim(words.get(1), List.of(words.get(2))));
     }
     return Reply.failed(Reply.Outcome.NOT_SENT, "It only shows information.");
   }

@@ -16,7 +16,7 @@ record SafeRemedies(Simulation simulation, Site site) {
       site.call(server, BackendDirectory.class, BackendDirectory::instances)
           .ifSucceeded(instances -> instances.forEach(instance -> acceptIfAsked(server, instance)));
       site.call(server, Recovery.class, Recovery::disagreements)
-          .ifSucceeded(found -> found.forEach(this::resolve));
+          .ifSucceeded(found -> found.forEach(each -> resolve(server, each)));
     }
   }
 
@@ -30,9 +30,10 @@ record SafeRemedies(Simulation simulation, Site site) {
     }
   }
 
-  private void resolve(Disagreement found) {
+  private void resolve(Server server, Disagreement found) {
     simulation
         .pick(found.remedies().stream().filter(each -> !each.contains("--discard-writes")).toList())
-        .ifPresent(remedy -> simulation.remedy(remedy, () -> Operator.apply(site, found, remedy)));
+        .ifPresent(
+            remedy -> simulation.remedy(remedy, () -> Operator.apply(site, server, found, remedy)));
   }
 }

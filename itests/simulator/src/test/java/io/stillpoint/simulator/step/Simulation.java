@@ -38,6 +38,7 @@ public final class Simulation {
   private static final TableName SOURCE_TABLE = new TableName(TableName.ACCOUNTS.get(0), "Legacy");
   private static final List<Duration> LEAPS =
       List.of(Duration.ofHours(2), Duration.ofHours(25), Duration.ofDays(9));
+  private static final Duration ARCHIVER_TAKEOVER = Duration.ofSeconds(10);
 
   final Faults faults;
 
@@ -197,7 +198,7 @@ public final class Simulation {
     for (LiveTable table : target.model.liveTables()) {
       if (table.archived.isPresent()) {
         TableName copy = new TableName(table.name.account(), table.name.name() + "Latest");
-        backups().restoreLatest(table, copy).require();
+        restoreLatest(table, copy).require();
         copies.add(copy);
       }
       clients().fill(table, 2).require();
@@ -221,6 +222,19 @@ public final class Simulation {
             && target.model.backups.size() == expectedBackups,
         Violation.Rule.LIVENESS,
         "A backup or restore has failed without a fault");
+  }
+
+  /**
+   * A server trusts an archive that ends in the future only once it has seen a pass. A restart and
+   * a swap each delay that by a takeover, which together can outlast the settling.
+   */
+  private Reply<?> restoreLatest(LiveTable table, TableName copy) {
+    Reply<?> reply = backups().restoreLatest(table, copy);
+    if (!reply.succeeded() && faults.hadWrongClock() && reply.error().contains("is behind")) {
+      sleep(ARCHIVER_TAKEOVER);
+      return backups().restoreLatest(table, copy);
+    }
+    return reply;
   }
 
   /** A cutover would end a backup that has no snapshot. The audit reports those that remain. */

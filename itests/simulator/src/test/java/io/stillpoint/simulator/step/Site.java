@@ -109,7 +109,12 @@ final class Site {
 
   /** Like {@link #call}, for a command without a result. */
   <S> Reply<Void> run(Class<S> service, Consumer<S> command) {
+    return run(anyServer(), service, command);
+  }
+
+  <S> Reply<Void> run(Server server, Class<S> service, Consumer<S> command) {
     return call(
+        server,
         service,
         found -> {
           command.accept(found);
