@@ -107,6 +107,14 @@ public enum Action implements StepKind {
     };
   }
 
+  /** Returns whether its command is rare, or follows preparations that use up the armed faults. */
+  boolean needsOwnFaults() {
+    return switch (this) {
+      case RECREATE_TABLE, SWAP_ABORT, MIGRATION_FINISH, MIGRATION_ABORT -> true;
+      default -> false;
+    };
+  }
+
   void perform(Simulation simulation) {
     code.accept(simulation);
   }

@@ -78,6 +78,12 @@ final class Faults {
             fault, calls + simulation.random().nextInt(horizon), simulation.random().split()));
   }
 
+  /** Arms a fault for the very next call. */
+  void armAtOnce(Fault fault) {
+    ended = false;
+    armed.add(new Armed(fault, calls, simulation.random().split()));
+  }
+
   /** Runs before and after each call of a server. */
   void onCall(Server caller, Object destination) {
     calls++;

@@ -252,6 +252,9 @@ public final class Simulation {
 
   private <T> Reply<T> command(
       Optional<Action> reportedAs, String text, Supplier<Reply<T>> command) {
+    if (reportedAs.filter(Action::needsOwnFaults).isPresent() && oneIn(8)) {
+      faults.armAtOnce(pick(List.of(Fault.values())).orElseThrow());
+    }
     Set<Fault> overlapping = new HashSet<>(faults.active());
     int struckBefore = faults.struck().size();
     Reply<T> reply = command.get();
