@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Backs tables up and restores them, and tells the model what each restore must give. */
 record BackupCommands(Simulation simulation, Site site) {
@@ -110,7 +111,8 @@ record BackupCommands(Simulation simulation, Site site) {
     if (!simulation.faults.hadWrongClock()) {
       oldest = Collections.max(List.of(oldest, simulation.now().minus(MAX_LAG)));
     }
-    return restoreArchive(table, target, null, table.versions.between(oldest, simulation.now()));
+    List<Items> versions = table.versions.between(oldest, simulation.now());
+    return restoreArchive(table, target, null, subject -> ExpectedItems.oneOf(subject, versions));
   }
 
   /** Times are only as exact as the clocks, so this is left out once a clock has been wrong. */
@@ -120,19 +122,27 @@ record BackupCommands(Simulation simulation, Site site) {
     if (first.toMillis() + 1 < last.toMillis()) {
       Duration time =
           Duration.ofMillis(simulation.random().nextLong(first.toMillis() + 1, last.toMillis()));
-      // A clock that is set back dates later writes before the time.
-      Duration newest = simulation.faults.hadWrongClock() ? simulation.now() : time.plus(PRECISION);
+      // A clock that is set back dates later writes before the time, and in another order.
+      boolean repeated = simulation.faults.mayHaveRepeated(time.plus(PRECISION));
+      Duration newest = repeated ? simulation.now() : time.plus(PRECISION);
+      List<Items> versions = table.versions.between(time.minus(PRECISION), newest);
       restoreArchive(
           table,
           target,
           SimulatedProcess.START.plus(time),
-          table.versions.between(time.minus(PRECISION), newest));
+          subject ->
+              repeated
+                  ? ExpectedItems.mixOf(subject, versions)
+                  : ExpectedItems.oneOf(subject, versions));
     }
   }
 
   /** Restores to a time, or to the latest if that is null. */
   private Reply<String> restoreArchive(
-      LiveTable table, TableName target, Instant time, List<Items> versions) {
+      LiveTable table,
+      TableName target,
+      Instant time,
+      Function<String, ExpectedItems> expectation) {
     String instance = simulation.anyInstance().toString();
     String command =
         "backup:restore %s %s --time %s --on %s"
@@ -151,15 +161,10 @@ record BackupCommands(Simulation simulation, Site site) {
                             null,
                             target.name(),
                             instance)));
-    String subject = "The result of " + command;
-    // A clock that is set back can date a write before an earlier one to another item.
-    boolean mayBeReordered = time != null && simulation.faults.hadWrongClock();
     expect(
         target,
         reply,
-        mayBeReordered
-            ? ExpectedItems.mixOf(subject, versions)
-            : ExpectedItems.oneOf(subject, versions),
+        expectation.apply("The result of " + command),
         restoredSettings(table, simulation.now()));
     return reply;
   }

@@ -51,6 +51,9 @@ final class Faults {
   private Optional<Damage> damage = Optional.empty();
   private Optional<Duration> firstWrongClock = Optional.empty();
 
+  /** The sum of all steps that have put a clock behind. */
+  private Duration totalSetback = Duration.ZERO;
+
   /** Has its own random numbers, so that the removal of other steps does not change it. */
   private record Armed(Fault fault, long atCall, SplittableRandom random) {
     <T> T pick(List<T> options) {
@@ -71,17 +74,17 @@ final class Faults {
   }
 
   void arm(Fault fault) {
-    ended = false;
-    int horizon = simulation.pick(HORIZONS).orElseThrow();
-    armed.add(
-        new Armed(
-            fault, calls + simulation.random().nextInt(horizon), simulation.random().split()));
+    armAfter(fault, simulation.random().nextInt(simulation.pick(HORIZONS).orElseThrow()));
   }
 
   /** Arms a fault for the very next call. */
   void armAtOnce(Fault fault) {
+    armAfter(fault, 0);
+  }
+
+  private void armAfter(Fault fault, int furtherCalls) {
     ended = false;
-    armed.add(new Armed(fault, calls, simulation.random().split()));
+    armed.add(new Armed(fault, calls + furtherCalls, simulation.random().split()));
   }
 
   /** Runs before and after each call of a server. */
@@ -168,6 +171,9 @@ final class Faults {
   private void stepClocks(Armed fault, Server caller, Duration error) {
     List<Server> servers = oneOrAll(fault, caller);
     firstWrongClock = Optional.of(firstWrongClock.orElse(simulation.now()));
+    if (error.isNegative()) {
+      totalSetback = totalSetback.plus(error.abs());
+    }
     servers.forEach(server -> server.shiftClock(error));
     begin(
         fault,
@@ -314,6 +320,13 @@ final class Faults {
 
   Optional<Duration> firstWrongClock() {
     return firstWrongClock;
+  }
+
+  /** Returns whether a wrong clock may have shown a time that was not after the given one. */
+  boolean mayHaveRepeated(Duration time) {
+    return firstWrongClock
+        .filter(first -> first.minus(totalSetback).compareTo(time) <= 0)
+        .isPresent();
   }
 
   boolean hadWrongClock() {

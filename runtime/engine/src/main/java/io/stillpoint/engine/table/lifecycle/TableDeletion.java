@@ -20,6 +20,7 @@ import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.changelog.DeletedStreams;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle.Step;
 import io.stillpoint.engine.time.EngineClock;
@@ -304,11 +305,7 @@ final class TableDeletion {
    */
   private boolean mustKeepTable(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
-    return registry
-            .find(definition.account(), definition.name(), defaultDeadline())
-            .filter(row -> row.table().equals(intent.table()))
-            .filter(row -> !row.instance().equals(intent.instance()))
-            .isPresent()
+    return registration(intent).filter(row -> !row.instance().equals(intent.instance())).isPresent()
         || locator
             .describe(intent.instance(), intent.table(), deadline)
             .filter(LocatedTable::isLive)
@@ -327,11 +324,16 @@ final class TableDeletion {
   private boolean cannotBeArchived(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
     return ChangeLogSettings.of(definition).hasRecovery()
-        && registry
-            .find(definition.account(), definition.name(), defaultDeadline())
-            .filter(row -> row.table().equals(intent.table()))
-            .isEmpty()
+        && registration(intent).isEmpty()
         && locator.describe(intent.instance(), intent.table(), deadline).isPresent();
+  }
+
+  /** Returns the registration of the intent's table, but not that of a namesake. */
+  private Optional<TableRegistration> registration(TableIntent intent) {
+    TableDefinition definition = intent.definition();
+    return registry
+        .find(definition.account(), definition.name(), defaultDeadline())
+        .filter(row -> row.table().equals(intent.table()));
   }
 
   private static String qualifiedName(TableDefinition definition) {

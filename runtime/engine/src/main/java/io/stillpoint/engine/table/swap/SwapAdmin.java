@@ -232,7 +232,7 @@ public final class SwapAdmin implements Swaps {
       if (record.members().stream()
           .allMatch(each -> context.registration(record, each).isEmpty())) {
         violations.add(
-            "The table '%s' of this swap has been deleted. Run swap:finish to delete its old copy."
+            "The table '%s' of this swap has been deleted, or is on another instance. Run swap:finish to delete its old copy."
                 .formatted(record.members().get(0).name()));
       }
       for (Member member : record.members()) {
