@@ -114,7 +114,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
         context.host().create(table.copy(), table.plan().instance());
         created.add(table.plan().table());
       } catch (StorageException | ServiceException e) {
-        created.forEach(name -> abort(request.account(), name));
+        created.forEach(name -> deleteCopy(request.account(), name));
         throw new AdminException("Cannot create '" + table.plan().table() + "': " + e.getMessage());
       }
     }
@@ -127,9 +127,9 @@ public final class MigrationService implements Migrations, AutoCloseable {
         && jobs.targets().stream().anyMatch(job -> job.name().equals(table));
   }
 
-  /** Gives a command some time to show its effect. */
-  private static void await(BooleanSupplier effect) {
-    run(() -> Wait.until(Deadline.after(TIMEOUT), POLL_INTERVAL, effect));
+  /** Gives a command some time to show its effect, and returns whether it did. */
+  private static boolean await(BooleanSupplier effect) {
+    return run(() -> Wait.until(Deadline.after(TIMEOUT), POLL_INTERVAL, effect));
   }
 
   @Override
@@ -229,14 +229,33 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   @Override
   public void abort(String account, String table) {
-    retry(
-        () -> {
-          LocatedTable copy = locateCopy(account, table);
-          context.host().delete(copy);
-          return copy;
-        });
+    if (!deleteCopy(account, table)) {
+      throw new AdminException(
+          ("The copy '%s' has not been deleted yet, and is kept if its migration finishes first."
+                  + " See migration:status and table:list.")
+              .formatted(table));
+    }
+  }
 
-    await(() -> context.host().registration(account, table, TableData.defaultDeadline()).isEmpty());
+  /**
+   * Returns whether the deletion has reached the copy's instance, and so can no longer be given up.
+   */
+  private boolean deleteCopy(String account, String table) {
+    LocatedTable deleted =
+        retry(
+            () -> {
+              LocatedTable copy = locateCopy(account, table);
+              context.host().delete(copy);
+              return copy;
+            });
+
+    if (await(
+        () -> context.host().registration(account, table, TableData.defaultDeadline()).isEmpty())) {
+      return true;
+    }
+    return run(() -> context.locate(account, table))
+        .filter(found -> found.stored().id().equals(deleted.stored().id()))
+        .isEmpty();
   }
 
   private void change(String account, String table, Consumer<Checkpoint> command) {
