@@ -25,6 +25,7 @@ import io.stillpoint.engine.changelog.DeletedStreams;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle.Step;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableAdoption;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
@@ -301,7 +302,8 @@ final class TableDeletion {
 
   /**
    * Returns whether an interrupted deletion must be abandoned because the table has since gained
-   * deletion protection, finished its migration, entered a swap or moved to another instance.
+   * deletion protection, finished its migration, entered a swap, moved to another instance, or been
+   * restored and adopted.
    */
   private boolean mustKeepTable(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();
@@ -313,6 +315,10 @@ final class TableDeletion {
                 current ->
                     current.swap() != null
                         || current.definition().deletionProtection()
+                        || !current
+                            .definition()
+                            .setting(TableAdoption.SETTING)
+                            .equals(definition.setting(TableAdoption.SETTING))
                         || (definition.isMigrating() && !current.definition().isMigrating()))
             .isPresent();
   }

@@ -15,6 +15,7 @@ import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexStatus;
+import io.stillpoint.format.table.TableAdoption;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap;
@@ -50,6 +51,10 @@ public record CopyActivation(
     if (chosen.hasRole(Role.COPY)) {
       // An interrupted catch-up may have written items without their index entries and records.
       definition = withBackfills(discardChangeLog(chosen));
+    }
+    if (table.registration() == null) {
+      definition =
+          definition.with(TableAdoption.SETTING, new TableAdoption(backends.clock().millis()));
     }
     TableLineage lineage = definition.lineage().withCutoverNumber(cutoverNumber);
     tables.locator().alter(chosen, definition.withSwap(null, lineage), defaultDeadline());

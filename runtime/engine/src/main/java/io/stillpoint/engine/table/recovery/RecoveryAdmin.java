@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -207,8 +208,12 @@ public final class RecoveryAdmin implements Recovery {
     return Instant.ofEpochMilli(cutoverNumber).truncatedTo(ChronoUnit.SECONDS);
   }
 
+  /** Begins with the copy that took over last, because an operator tries the first remedy. */
   private static List<LocatedTable> completeCopies(TableCopies table) {
-    return table.copies().stream().filter(LocatedTable::isComplete).toList();
+    return table.copies().stream()
+        .filter(LocatedTable::isComplete)
+        .sorted(Comparator.comparingLong(LocatedTable::cutoverNumber).reversed())
+        .toList();
   }
 
   @Override

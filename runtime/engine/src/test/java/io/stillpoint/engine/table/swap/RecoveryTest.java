@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.TableSummary;
+import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.IndexStatus;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,6 +116,44 @@ class RecoveryTest {
     assertTrue(cluster.second.get(TABLE, 0).contains("before"));
     back();
     assertEquals("right", server.servedBy(TABLE));
+  }
+
+  @Test
+  void keepsAdoptedTableIfRestoredHomeBringsBackItsDeletion() {
+    server.setProperty("left", BackendProperties.CONTROL_PLANE_DELAY, 60_000L);
+    cluster.second.control.close();
+    cluster.backUp("left");
+    server.client.ok("DeleteTable", "{'TableName':'Music'}");
+    cluster.backUp("local");
+    awaitNoIntent();
+    cluster.restore("left");
+    server.recovery.use(ACCOUNT, TABLE, "left", false, false);
+    server.put(TABLE, 0, "after");
+    cluster.restore("local");
+    awaitNoIntent();
+    assertTrue(server.get(TABLE, 0).contains("after"));
+  }
+
+  private void awaitNoIntent() {
+    server.clock.advance(Duration.ofMinutes(1));
+    server.clock.advanceUntil(
+        "the deletion has ended",
+        () -> new TableIntents(server.registry).active(TableData.defaultDeadline()).isEmpty());
+  }
+
+  @Test
+  void listsRemedyForNewestCopyFirst() {
+    cluster.backUp("left");
+    cluster.backUp("local");
+    cutOver();
+    cluster.restore("left");
+    cluster.restore("local");
+    await("the disagreement is found", () -> !server.recovery.disagreements().isEmpty());
+    assertEquals(
+        List.of(
+            "backend:recover Music --use right --discard-writes",
+            "backend:recover Music --use left --discard-writes"),
+        server.recovery.disagreements().get(0).remedies());
   }
 
   @Test

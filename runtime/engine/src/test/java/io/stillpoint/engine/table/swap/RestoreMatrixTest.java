@@ -217,7 +217,7 @@ class RestoreMatrixTest {
   private static boolean applyRemedy(SwapServer server) {
     List<Disagreement> found = server.recovery.disagreements();
     for (Disagreement one : found) {
-      String[] words = one.remedies().get(one.remedies().size() - 1).split(" ", -1);
+      String[] words = Collections.max(one.remedies()).split(" ", -1);
       if (!one.safeInstance().isEmpty()) {
         server.recovery.use(ACCOUNT, TABLE, one.safeInstance(), false, false);
       } else if (words[0].equals("table:reclaim")) {
