@@ -113,8 +113,12 @@ record Audit(Simulation simulation, Site site) {
       table.settings.put(setting, on);
     }
     if (table.has(Setting.RECOVERY)) {
-      table.archived = Optional.of(simulation.now());
-      table.restorableFrom = table.restorableFrom.or(() -> table.archived);
+      // A restart and a cutover each make the archiver wait, which can outlast the settling.
+      boolean mayTrail = table.archived.isPresent() && table.location.isEmpty();
+      if (!mayTrail) {
+        table.archived = Optional.of(simulation.now());
+      }
+      table.restorableFrom = table.restorableFrom.or(() -> Optional.of(simulation.now()));
     }
   }
 

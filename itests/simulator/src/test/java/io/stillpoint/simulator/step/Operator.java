@@ -53,6 +53,7 @@ final class Operator {
   private static final Pattern STRANDED =
       Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
   private static final Pattern FAILED_JOB = Pattern.compile("^The last (backup|verification) of");
+  private static final Pattern LAGGING_JOB = Pattern.compile(" is stalled\\. |^The migration of");
   private static final Pattern FUTURE_ARCHIVE = Pattern.compile("s ahead of this server's clock");
 
   private final Simulation simulation;
@@ -159,6 +160,10 @@ final class Operator {
             || (simulation.faults.hadWrongClock() && FUTURE_ARCHIVE.matcher(warning).find());
     if (!harmless) {
       problems.add(server + ": " + warning);
+    }
+    if (damage.isEmpty() && LAGGING_JOB.matcher(warning).find()) {
+      // Such a job quotes its last attempt, whose remedy may be for a fault that has ended.
+      return;
     }
     find(ACCEPT, warning)
         .ifPresent(
