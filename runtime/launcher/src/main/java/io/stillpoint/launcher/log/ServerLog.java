@@ -61,6 +61,8 @@ public final class ServerLog {
   public static ServerLog start(Path folder, Terminal screen, boolean json) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
+    // Only a started context closes its files, and waits for their compression, when it stops.
+    context.start();
     context.addTurboFilter(new RateLimitFilter(System::nanoTime));
     Encoder<ILoggingEvent> encoder = json ? jsonEncoder() : textEncoder();
     encoder.setContext(context);
