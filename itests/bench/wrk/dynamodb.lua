@@ -67,6 +67,12 @@ function operations.put()
   return "PutItem", format('{"TableName":"bench",%s}', item(uniform()))
 end
 
+-- Spreads as many keys as put() has over the tables many0 to many99.
+function operations.spread()
+  local number = uniform()
+  return "PutItem", format('{"TableName":"many%d",%s}', number % 100, item(number))
+end
+
 function operations.partition()
   return "PutItem", format('{"TableName":"bench",%s}', item(random(0, PER_PARTITION - 1)))
 end

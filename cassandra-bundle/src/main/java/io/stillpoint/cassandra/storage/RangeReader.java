@@ -30,6 +30,12 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
   private static final int SAMPLE_ENTRIES = 10_000;
   private static final long SAMPLE_BYTES = 16 << 20;
 
+  /** Large partitions end a sample at this multiple of its limits, however few it has seen. */
+  private static final int MAX_SAMPLE_FACTOR = 10;
+
+  /** Fewer partitions say nothing about the rest of the ring. */
+  private static final int MIN_PARTITIONS = 5;
+
   /**
    * Reads a page. It ends early at a row without an entry once half of the time has passed, so that
    * a long run of deleted rows cannot cost the caller the entries found so far. An empty page never
@@ -70,7 +76,10 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
     return new Deadline(deadline.nanoTime() - deadline.remainingNanos() / 2);
   }
 
-  /** Counts a small space, and extrapolates a large one from the start of the ring. */
+  /**
+   * Counts a small space, and extrapolates a large one from the start of the ring. If its first
+   * partitions are huge, the result is only a lower bound.
+   */
   SpaceSize measure(Space space, Deadline deadline) {
     RowSource scanner =
         RowScanner.open(database, space, new KeyRange.OfSpace(null, null), false, deadline);
@@ -79,6 +88,7 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
     long partitions = 0;
     long entries = 0;
     long bytes = 0;
+    SpaceSize estimate = new SpaceSize(0, 0);
     for (StoredRow row = scanner.next(SAMPLE_ENTRIES);
         row != null;
         row = scanner.next(SAMPLE_ENTRIES)) {
@@ -87,12 +97,23 @@ record RangeReader(Database database, CommitProtocol protocol, OutboxReader outb
         partitions++;
         boolean limitReached =
             entries >= SAMPLE_ENTRIES || bytes >= SAMPLE_BYTES || halfway.hasPassed();
-        if (partitions > SAMPLE_PARTITIONS && limitReached) {
+        if (partitions > MIN_PARTITIONS) {
           // Tokens are hashes, so the share of the ring behind us is also the share of the data.
           double share = RowRange.Tokens.shareBefore(partition.token());
-          return new SpaceSize(
-              Math.round((double) entries / share), Math.round((double) bytes / share));
+          estimate =
+              new SpaceSize(
+                  Math.round((double) entries / share), Math.round((double) bytes / share));
         }
+        if (partitions > SAMPLE_PARTITIONS && limitReached) {
+          return estimate;
+        }
+      }
+      boolean exhausted =
+          entries >= MAX_SAMPLE_FACTOR * SAMPLE_ENTRIES
+              || bytes >= MAX_SAMPLE_FACTOR * SAMPLE_BYTES;
+      // A swap follows the trend of its dirty keys, which a lower bound would hide.
+      if (exhausted && space.number() != Spaces.DIRTY) {
+        return estimate.entries() < entries ? new SpaceSize(entries, bytes) : estimate;
       }
       if (row.cell() != null) {
         entries++;

@@ -51,6 +51,12 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("console", report -> new ConsoleBenchmark(report).run());
     benchmarks.put("workloads", report -> new WorkloadBenchmark(workloadOptions, report).run());
     benchmarks.put("sharing", report -> SharingBenchmark.run(workloadOptions, report));
+    benchmarks.put("production", report -> new ProductionBenchmark(workloadOptions, report).run());
+    benchmarks.put("idle", report -> new ManyTablesBenchmark(workloadOptions, report).runIdle());
+    benchmarks.put(
+        "spread", report -> new ManyTablesBenchmark(workloadOptions, report).runSpread());
+    benchmarks.put("postgres-large", LargeTableBenchmark::runUndisturbed);
+    benchmarks.put("postgres-large-kills", LargeTableBenchmark::runWithKills);
     benchmarks.put("signed", SignedRequestBenchmark::run);
 
     benchmarks.put("snapshot", SnapshotBenchmark::runOnSqlite);

@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Defects that once gave wrong data with a green health check. The generator must find each. */
+/** Defects that give wrong data with a green health check. The generator must find each. */
 enum SimulatorMutant {
   /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
   LATEST_BY_CLOCK(
       new Mutant.Edit(
           "backup/continuous/Archive.java",
-          "table, earliest, latest)",
-          "table, earliest, latest.isAfter(now) && now.isAfter(earliest) ? now : latest)")),
+          "table, earliest, latest,",
+          "table, earliest, latest.isAfter(now) && now.isAfter(earliest) ? now : latest,")),
 
   /** "Latest" stays on the archive of an old dump after the right database is back. */
   STRAY_ARCHIVE(
@@ -26,6 +26,18 @@ enum SimulatorMutant {
   EARLIER_NAMESAKE(
       new Mutant.Edit(
           "backup/recovery/SourceSelector.java", "if (successors.isEmpty())", "if (true)")),
+
+  /** A server overlooks the writes of the others, and calls their tables' archives current. */
+  UNNOTICED_WRITES(
+      new Mutant.Edit(
+          "catalog/NoticeBoard.java", "tables.addAll(CODEC.decode(entry.value()));", "")),
+
+  /** A backup without a snapshot omits the changes that were made during its scan. */
+  FUZZY_BACKUP(
+      new Mutant.Edit(
+          "backup/continuous/StagedMerge.java",
+          "files.addAll(from.staged().log().files(store, folder));",
+          "")),
 
   /** Two servers use different databases for one instance. */
   SERVED_CLONE(

@@ -9,6 +9,7 @@ import io.stillpoint.postgres.database.Database;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.RequestBatcher;
 import io.stillpoint.support.concurrent.Stages;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Commits batches asynchronously. Concurrent batches on the same tables form a group and share its
- * round trips and commit, but each has its own outcome.
+ * round trips and commit, but each has its own outcome. While several tables are busy, the
+ * single-item batches of all others form <em>mixed</em> groups.
  *
  * <p>A group skips a batch whose stripe is busy, and the batch joins a later group. If it is
  * skipped again, it waits for its locks on a connection of its own, so that other writers cannot
@@ -39,6 +42,14 @@ final class Committer {
    */
   static final int MAX_IN_FLIGHT = 3;
 
+  /** So many sets of tables get groups of their own before the others share mixed ones. */
+  static final int UNMIXED_TABLES = 2;
+
+  private static final int MIXED_IN_FLIGHT = 2;
+
+  /** So many batches of one table are cheaper in a group of their own. */
+  private static final int OWN_GROUP_SIZE = 4;
+
   private static final int SKIPS_BEFORE_WAITING = 2;
   private static final long MAX_RETRY_DELAY_MILLIS = 20;
 
@@ -49,6 +60,7 @@ final class Committer {
   private final Semaphore lockWaiters;
   private final Semaphore tableWaiters;
   private final RequestBatcher<PendingBatch> groups;
+  private final RequestBatcher<PendingBatch> mixedGroups;
 
   /** Batches that lock whole tables exclude each other, so they queue here without a connection. */
   private final RequestBatcher<PendingBatch> largeBatches;
@@ -69,6 +81,9 @@ final class Committer {
     lockWaiters = new Semaphore(connections / 4);
     tableWaiters = new Semaphore(connections / 3);
     groups = new RequestBatcher<>(Math.min(MAX_IN_FLIGHT, connections / 3), executor, this::write);
+    mixedGroups =
+        RequestBatcher.mixing(
+            Math.min(MIXED_IN_FLIGHT, connections / 4), executor, this::writeMixed);
     largeBatches =
         new RequestBatcher<>(1, executor, group -> write(group, LockStripes.Mode.WHOLE_TABLE));
     blockedBatches =
@@ -87,8 +102,41 @@ final class Committer {
       largeBatches.submit(pending);
     } else if (!lockedRows.isEmpty() && pending.rows().anyMatch(lockedRows::contains)) {
       blockedBatches.submit(pending);
+    } else if (GroupStatement.accepts(pending)
+        && groups.isIdleBeside(pending.groupKey(), UNMIXED_TABLES)) {
+      mixedGroups.submit(pending);
     } else {
       groups.submit(pending);
+    }
+  }
+
+  private void writeMixed(List<PendingBatch> waiting) {
+    List<PendingBatch> group = new ArrayList<>();
+    for (List<PendingBatch> ofTable :
+        waiting.stream().collect(Collectors.groupingBy(PendingBatch::groupKey)).values()) {
+      if (ofTable.size() < OWN_GROUP_SIZE) {
+        group.addAll(ofTable);
+      } else {
+        ofTable.forEach(groups::submit);
+      }
+    }
+    Map<PendingBatch, CommitOutcome> outcomes;
+    try {
+      outcomes =
+          group.isEmpty()
+              ? Map.of()
+              : new GroupWriter(database.get())
+                  .writeMixed(group, RequestBatcher.earliestDeadline(group));
+    } catch (TransientException e) {
+      outcomes = GroupWriter.forAll(group, new CommitOutcome.Transient(Failures.message(e)));
+    }
+    for (PendingBatch pending : group) {
+      CommitOutcome outcome = outcomes.get(pending);
+      if (outcome == null) {
+        retry(pending);
+      } else {
+        pending.outcome().complete(outcome);
+      }
     }
   }
 

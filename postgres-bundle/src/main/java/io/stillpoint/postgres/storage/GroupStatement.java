@@ -32,7 +32,7 @@ import java.util.StringJoiner;
  * then find out why.
  */
 final class GroupStatement {
-  private enum Operation {
+  enum Operation {
     UPSERT,
     INSERT,
     UPDATE,
@@ -90,7 +90,7 @@ final class GroupStatement {
         + " FROM fence f WHERE f.table_id = ? AND f.revision = ? AND f.state = 'LIVE')";
   }
 
-  private static Operation operation(Change change) {
+  static Operation operation(Change change) {
     if (change.kind() == Change.Kind.DELETE) {
       return Operation.DELETE;
     }
@@ -102,8 +102,14 @@ final class GroupStatement {
 
   /** Runs the statement and returns the outcomes of the batches that it did not skip. */
   Map<PendingBatch, CommitOutcome> run(Session session) throws SQLException {
+    return run(session, sql(), group);
+  }
+
+  /** Runs a query that returns the write IDs of the batches that it has applied. */
+  static Map<PendingBatch, CommitOutcome> run(Session session, Sql sql, List<PendingBatch> group)
+      throws SQLException {
     Set<WriteId> written = new HashSet<>();
-    try (PreparedStatement statement = session.prepare(sql());
+    try (PreparedStatement statement = session.prepare(sql);
         ResultSet rows = statement.executeQuery()) {
       while (rows.next()) {
         written.add(WriteId.of(rows.getBytes(1)));

@@ -1,6 +1,7 @@
 package io.stillpoint.postgres.storage;
 
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
@@ -72,6 +73,27 @@ final class GroupWriter {
     } catch (UndefinedRelationException e) {
       return forAll(group, explainMissingRelation(group.get(0).batch(), e, deadline));
     }
+  }
+
+  /**
+   * Commits batches of any tables with a {@link MixedStatement}.
+   *
+   * @return the outcomes. A batch without one was not applied, and must be attempted with its own
+   *     table, which shows whether it has caused a failure
+   */
+  Map<PendingBatch, CommitOutcome> writeMixed(List<PendingBatch> group, Deadline deadline) {
+    WriteOutcome<Map<PendingBatch, CommitOutcome>> written;
+    try {
+      written = database.submitOne(failOnLockTimeout(new MixedStatement(group)::run), deadline);
+    } catch (StorageException | UndefinedRelationException | LockTimeoutException e) {
+      return Map.of();
+    }
+    return written instanceof WriteOutcome.NotApplied
+        ? Map.of()
+        : outcomes(
+            group,
+            written,
+            reason -> new OutcomeResolver(database, group, reason).resolveStatement());
   }
 
   /** Commits a batch in a transaction that already holds key locks, and releases its connection. */

@@ -90,7 +90,7 @@ final class PendingBatch implements RequestBatcher.Request {
    */
   @Override
   public Object conflictKey() {
-    return changes.size() == 1 ? changes.get(0).key() : this;
+    return changes.size() == 1 ? List.of(tables, changes.get(0).key()) : this;
   }
 
   @Override

@@ -254,7 +254,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public SpaceSize measure(TableRevision table, int space, Deadline deadline) {
-    return new RangeReader(new EntryReader(data())).measure(table, space, deadline);
+    return new SpaceSizeEstimator(table, space).measure(new EntryReader(data()), deadline);
   }
 
   @Override

@@ -9,7 +9,6 @@ import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.RangeRequest;
-import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.postgres.catalog.Fence;
@@ -53,10 +52,6 @@ final class RangeReader {
   private static final int KEY_TAIL = 5;
   private static final int WRITE_ID = 6;
   private static final int VALUE = 7;
-
-  // The further columns of the query that measures a space.
-  private static final int TOTAL_ENTRIES = 4;
-  private static final int TOTAL_BYTES = 5;
 
   /** The result of one scan. */
   private sealed interface Scan {
@@ -213,41 +208,5 @@ final class RangeReader {
     return page.count() < rowLimit
         ? new Scan.Complete(page.build(false))
         : new Scan.TooFewRows(page.bytes());
-  }
-
-  /** Counts a space's entries and sums the sizes recorded in their headers. */
-  SpaceSize measure(TableRevision table, int space, Deadline deadline) {
-    Relation relation = Relation.of(table.table(), space);
-    KeyBounds bounds = KeyBounds.of(relation, new KeyRange.OfSpace(null, null));
-    // Decodes the header's four-byte size. SQL counts from 1, and casts bytes by way of hex.
-    String size =
-        "CASE WHEN octet_length(v) >= "
-            + (EntryHeader.SIZE_OFFSET + 4)
-            + " THEN ('x' || encode(substr(v, "
-            + (EntryHeader.SIZE_OFFSET + 1)
-            + ", 4), 'hex'))::bit(32)::bigint ELSE 0 END";
-    String sql =
-        "SELECT "
-            + Fence.COLUMNS
-            + ", ? = ANY (f.spaces), m.entries, m.bytes FROM fence f CROSS JOIN LATERAL ("
-            + "SELECT count(*) AS entries, coalesce(sum("
-            + size
-            + "), 0)::bigint AS bytes FROM "
-            + relation.name()
-            + bounds.where()
-            + ") m WHERE f.table_id = ?";
-    return reader.readFenced(
-        List.of(table),
-        session -> {
-          try (PreparedStatement select = session.prepare(sql)) {
-            select.setInt(1, space);
-            select.setObject(bounds.bind(select, 2), table.table().value());
-            try (ResultSet rows = select.executeQuery()) {
-              requireFence(table, rows);
-              return new SpaceSize(rows.getLong(TOTAL_ENTRIES), rows.getLong(TOTAL_BYTES));
-            }
-          }
-        },
-        deadline);
   }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /**
  * The services that backup jobs use.
  *
- * @param checkpointInterval how long a restore or import loads between checkpoints
+ * @param checkpointInterval how long a restore, import or logged copy works between checkpoints
  * @param onStep called after each step, so that tests can simulate a crash
  */
 public record BackupContext(

@@ -7,6 +7,7 @@ import io.stillpoint.api.coordination.Publication;
 import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.backup.files.AmazonManifests;
+import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
@@ -92,7 +93,10 @@ final class BackupFolder {
     if (!(metadata.call((store, deadline) -> store.publications().publish(publication, deadline))
         instanceof PublishResult.Created)) {
       BackupStore store = context.writableStore(job);
-      manifest.files().forEach(file -> store.delete(folder + file.path()));
+      // The new owner may need the files that a checkpoint lists.
+      if (manifest.info().requireOrigin().consistency() != BackupInfo.Consistency.CHANGE_LOG) {
+        manifest.files().forEach(file -> store.delete(folder + file.path()));
+      }
       store.delete(staged);
       throw new TransientException("The job was canceled or taken over.");
     }

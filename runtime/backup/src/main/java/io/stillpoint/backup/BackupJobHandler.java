@@ -157,6 +157,11 @@ abstract class BackupJobHandler implements JobHandler {
     yieldsTo = List.of(instance);
   }
 
+  /** Lets the job go on without rests, because it no longer uses a database. */
+  final void stopYielding() {
+    yieldsTo = List.of();
+  }
+
   /** Returns the job's throttle, at the rate of its request or else of the current settings. */
   final Throttle throttle() {
     String requested = job.get(BackupJob.Parameter.RATE);
@@ -227,7 +232,6 @@ abstract class BackupJobHandler implements JobHandler {
         first.operatorText() + remark + cleanup.operatorText());
   }
 
-  /** An expired snapshot is not retried, because the next one would expire too. */
   private static boolean isRetryable(Throwable failure) {
     return failure instanceof TransientException
         || failure instanceof OutcomeUnknownException

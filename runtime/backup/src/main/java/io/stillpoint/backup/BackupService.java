@@ -12,6 +12,7 @@ import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.continuous.ContinuousBackups;
+import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.store.BackupException;
@@ -76,6 +77,7 @@ public final class BackupService implements AutoCloseable {
   private final ItemSources sources;
   private final ContinuousBackups continuous;
   private final StoreCalls storeCalls;
+  private final LogPins pins;
 
   /** Wakes the requests that wait for their jobs to start, by job ID. */
   private final Map<String, CountDownLatch> starting = new ConcurrentHashMap<>();
@@ -115,6 +117,10 @@ public final class BackupService implements AutoCloseable {
     storeCalls = new StoreCalls(context.host().clock());
     continuous = new ContinuousBackups(context.host(), context.stores(), monitor);
     sources = new ItemSources(context, continuous);
+    pins =
+        new LogPins(
+            context.host(),
+            id -> context.jobs().find(id).filter(job -> !job.status().isFinished()).isPresent());
     context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
     runner =
         new JobRunner(
@@ -143,6 +149,7 @@ public final class BackupService implements AutoCloseable {
               compressors,
               job,
               sources,
+              pins,
               queued.generation(),
               () -> onStarted(job));
       case RESTORE, IMPORT -> new LoadHandler(context, this::isStopping, job, sources);
@@ -416,6 +423,7 @@ public final class BackupService implements AutoCloseable {
     stopping = true;
     maintenance.close();
     continuous.close();
+    pins.close();
     storeCalls.close();
     compressors.shutdown();
     runner.close();

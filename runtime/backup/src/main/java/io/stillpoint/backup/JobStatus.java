@@ -14,6 +14,7 @@ import io.stillpoint.engine.codec.Fields;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.protocol.error.ClientMessages;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a {@link BackupJob} that changes.
@@ -23,6 +24,8 @@ import java.time.Instant;
  * @param verifiedParts the number of the source's parts that have been verified
  * @param fingerprint the fingerprint of the source to which the checkpoint refers; empty before the
  *     first write
+ * @param logCheckpoint the checkpoint of a backup or export that uses the change log; otherwise
+ *     null
  */
 public record JobStatus(
     State state,
@@ -32,6 +35,7 @@ public record JobStatus(
     int verifiedParts,
     Checkpoint checkpoint,
     String fingerprint,
+    @Nullable String logCheckpoint,
     Instant updated) {
   /** The problem of a job that an operator has canceled. */
   static final Problem CANCELED = Problem.of(Problem.Code.CANCELED, "Canceled by job:cancel.");
@@ -60,6 +64,7 @@ public record JobStatus(
               fields.withDefault("verifiedParts", INT, JobStatus::verifiedParts, 0),
               fields.inline(CHECKPOINT, JobStatus::checkpoint),
               fields.required("fingerprint", TEXT, JobStatus::fingerprint),
+              fields.optional("logCheckpoint", TEXT, JobStatus::logCheckpoint),
               fields.required("updated", ISO_TIME, JobStatus::updated));
 
   /** The constant names are stored. */
@@ -88,6 +93,8 @@ public record JobStatus(
     WAITING,
     VERIFYING,
     COPYING,
+    /** A backup has read its table, and combines the items with the changes made meanwhile. */
+    MERGING,
     /** A restore or import has loaded everything, and its table may already be ACTIVE. */
     ACTIVATING;
 
@@ -135,6 +142,7 @@ public record JobStatus(
         0,
         Checkpoint.START,
         "",
+        null,
         now);
   }
 
@@ -156,26 +164,52 @@ public record JobStatus(
         verifiedParts,
         checkpoint,
         fingerprint,
+        logCheckpoint,
         updated);
   }
 
   JobStatus withUpdated(Instant now) {
     return new JobStatus(
-        state, problem, attempts, activity, verifiedParts, checkpoint, fingerprint, now);
+        state,
+        problem,
+        attempts,
+        activity,
+        verifiedParts,
+        checkpoint,
+        fingerprint,
+        logCheckpoint,
+        now);
   }
 
   JobStatus withNextAttempt() {
     return new JobStatus(
-        state, problem, attempts + 1, activity, verifiedParts, checkpoint, fingerprint, updated);
+        state,
+        problem,
+        attempts + 1,
+        activity,
+        verifiedParts,
+        checkpoint,
+        fingerprint,
+        logCheckpoint,
+        updated);
   }
 
   JobStatus withActivity(Activity next) {
     return new JobStatus(
-        state, Problem.NONE, attempts, next, verifiedParts, checkpoint, fingerprint, updated);
+        state,
+        Problem.NONE,
+        attempts,
+        next,
+        verifiedParts,
+        checkpoint,
+        fingerprint,
+        logCheckpoint,
+        updated);
   }
 
   JobStatus withVerifiedParts(int parts) {
-    return new JobStatus(state, problem, 0, activity, parts, checkpoint, fingerprint, updated);
+    return new JobStatus(
+        state, problem, 0, activity, parts, checkpoint, fingerprint, logCheckpoint, updated);
   }
 
   JobStatus withCheckpoint(Checkpoint next, String source) {
@@ -187,6 +221,20 @@ public record JobStatus(
         verifiedParts,
         next,
         source,
+        logCheckpoint,
+        updated);
+  }
+
+  JobStatus withLogCheckpoint(String next) {
+    return new JobStatus(
+        state,
+        problem,
+        next.equals(logCheckpoint) ? attempts : 0,
+        activity,
+        verifiedParts,
+        checkpoint,
+        fingerprint,
+        next,
         updated);
   }
 

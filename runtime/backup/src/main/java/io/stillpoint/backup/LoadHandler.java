@@ -15,6 +15,7 @@ import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.job.transfer.Pipeline;
+import io.stillpoint.engine.job.transfer.Range;
 import io.stillpoint.engine.job.transfer.Sink;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.TableSink;
@@ -191,7 +192,12 @@ final class LoadHandler extends BackupJobHandler {
     Sink sink =
         new TableSink(target, source.repeatsKeys())
             .andThen(() -> context.onStep().accept(BackupStep.BATCH_LOADED));
-    ItemRange items = new ItemRange(cursor, target.copy().definition().key());
+    boolean inOrder = source.repeatsKeys() || target.parallelism() == 1;
+    ItemRange items =
+        new ItemRange(
+            cursor,
+            target.copy().definition().key(),
+            inOrder ? Range.Overlap.READ_AHEAD : Range.Overlap.WRITES);
     Deadline until = Deadline.after(context.checkpointInterval());
     try {
       new Pipeline(context.host().budget().helpers(), sink, until)

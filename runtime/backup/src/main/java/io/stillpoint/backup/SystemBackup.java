@@ -39,7 +39,7 @@ record SystemBackup(BackupContext context, BackupService service) {
   }
 
   private boolean write(LocatedTable sealed) {
-    RecoveryWindow window = service.continuous().finish(sealed.definition()).orElse(null);
+    RecoveryWindow window = service.continuous().finish(sealed).orElse(null);
     if (window == null) {
       return false;
     }

@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 final class VerifyHandler extends BackupJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VerifyHandler.class);
 
+  /** Keeps a small table from counting as one that has doubled. */
+  private static final long MIN_GROWTH = 1_000;
+
   private final ContinuousBackups archives;
   private final JobBudget.Claim claim;
   private final Verifications results;
@@ -51,6 +54,9 @@ final class VerifyHandler extends BackupJobHandler {
 
   /** The number of the checks' steps that did not just wait. It only measures progress. */
   private long steps;
+
+  /** The first known estimate of the number of items, or 0. */
+  private long initialItems;
 
   /**
    * The fields of the handler that another server needs to continue the job.
@@ -113,8 +119,10 @@ final class VerifyHandler extends BackupJobHandler {
       return waitForTurn(claim.waitReason());
     }
     long total = context.host().estimateItems(table);
+    initialItems = initialItems == 0 ? total : initialItems;
+    boolean growing = total > initialItems;
     yieldTo(table.instance());
-    Check.State state = run(open(table.definition(), total), context.host().data(table));
+    Check.State state = run(open(table.definition(), total), context.host().data(table), growing);
     if (state == Check.State.WAITING) {
       claim.releaseSlot();
       return waitFor("Waiting for the recovery archive to catch up.");
@@ -149,13 +157,15 @@ final class VerifyHandler extends BackupJobHandler {
   }
 
   /** Works for one step, or as far as the rate allows. */
-  private Check.State run(Check check, TableData data) {
+  private Check.State run(Check check, TableData data, boolean growing) {
     Throttle throttle = throttle();
     Deadline until = Deadline.after(STEP_DURATION);
     Check.State state = Check.State.MORE;
     try {
       while (state == Check.State.MORE && !until.hasPassed()) {
-        int allowance = throttle.allowance(Integer.MAX_VALUE);
+        // Beyond twice its size, the scan follows clients who append. It must overtake them.
+        boolean following = growing && check.entriesInSpace() > 2 * initialItems + MIN_GROWTH;
+        int allowance = following ? Integer.MAX_VALUE : throttle.allowance(Integer.MAX_VALUE);
         if (allowance == 0) {
           break;
         }
@@ -163,7 +173,7 @@ final class VerifyHandler extends BackupJobHandler {
         try {
           state = check.step(data, allowance, until);
         } finally {
-          throttle.spend(check.entriesRead() - before);
+          throttle.spend(following ? 0 : check.entriesRead() - before);
         }
         steps += state == Check.State.WAITING ? 0 : 1;
       }
@@ -213,6 +223,10 @@ final class VerifyHandler extends BackupJobHandler {
 
   private void publish() {
     results.put(result);
+    if (result.repaired() > 0) {
+      // A repaired entry of the expiry index may be due.
+      context.host().watcher().wake(result.table());
+    }
     if (result.mismatches() > 0) {
       LOG.warn(
           "Job {} found {} mismatches in table '{}' and repaired {}; see table:verifications",

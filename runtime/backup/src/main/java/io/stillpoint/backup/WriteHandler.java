@@ -2,13 +2,18 @@ package io.stillpoint.backup;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
+import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.JobStatus.Activity;
 import io.stillpoint.backup.JobStatus.Phase;
 import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.continuous.LogPins;
+import io.stillpoint.backup.continuous.LoggedCopy;
 import io.stillpoint.backup.continuous.Predecessors;
 import io.stillpoint.backup.files.AmazonManifests;
+import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupInfo.Consistency;
 import io.stillpoint.backup.files.BackupInfo.Origin;
 import io.stillpoint.backup.files.DataFileWriter;
@@ -23,6 +28,7 @@ import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.JobHandler.Step;
@@ -34,24 +40,33 @@ import io.stillpoint.protocol.model.StoredItem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Writes a backup or export. A snapshot does not survive its server, so each attempt reads from the
- * beginning.
+ * Writes a backup or export.
  *
  * <p>The items come from a snapshot of the table or, for an export of an earlier time, from its
- * recovery archive. An attempt creates its writer, opens its input, copies the items over many
- * steps, and commits its files through the {@link BackupFolder}.
+ * recovery archive. Neither survives its attempt. If the backend has no snapshots, or an attempt
+ * has lost one, the job makes a {@link LoggedCopy} instead, which later attempts continue.
+ *
+ * <p>An attempt creates its writer, opens its input, copies the items over many steps, and commits
+ * its files through the {@link BackupFolder}.
  */
 final class WriteHandler extends BackupJobHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(WriteHandler.class);
+
   private final Executor compressors;
+  private final LogPins pins;
   private final ItemSources sources;
   private final JobBudget.Claim claim;
   private final BackupFolder folder;
@@ -65,6 +80,9 @@ final class WriteHandler extends BackupJobHandler {
   private @Nullable DataFileWriter writer;
   private @Nullable ItemSource archive;
 
+  /** Takes the place of the input. */
+  private @Nullable LoggedCopy loggedCopy;
+
   /** Yields the next item, or null at the end. It is opened along with the next three fields. */
   private @Nullable Supplier<StoredItem> input;
 
@@ -73,6 +91,7 @@ final class WriteHandler extends BackupJobHandler {
   private @Nullable Origin origin;
   private long items;
   private long bytes;
+  private long estimatedItems;
 
   WriteHandler(
       BackupContext context,
@@ -80,12 +99,14 @@ final class WriteHandler extends BackupJobHandler {
       Executor compressors,
       BackupJob job,
       ItemSources sources,
+      LogPins pins,
       long generation,
       Runnable onStarted) {
     super(context, isServerStopping, job);
     this.compressors = compressors;
     this.onStarted = onStarted;
     this.sources = sources;
+    this.pins = pins;
     claim =
         context
             .host()
@@ -111,7 +132,7 @@ final class WriteHandler extends BackupJobHandler {
       }
       writer = prepareWriter();
     }
-    if (input == null) {
+    if (input == null && loggedCopy == null) {
       if (!claim.tryAcquireHeapShare()) {
         return waitForTurn(claim.waitReason());
       }
@@ -120,27 +141,69 @@ final class WriteHandler extends BackupJobHandler {
         return repeatedWork();
       }
       try {
-        long total = fromArchive ? openArchive() : openSnapshot();
-        save(status().withActivity(new Activity(Phase.COPYING, context.now(), 0, 0, total)));
+        estimatedItems = fromArchive ? openArchive() : openTable(writer);
       } catch (LimitExceededException e) {
         claim.close();
         return waitFor("Waiting for a snapshot permit: " + e.getMessage());
       }
-      context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
+      // A logged copy reports after its first step, by which a small table has its instant.
+      if (loggedCopy == null) {
+        save(status().withActivity(Activity.begin(Phase.COPYING, estimatedItems, context.now())));
+        context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
+      }
     }
     Duration delay = throttle().delay();
     if (!delay.isZero()) {
       return new Step.Throttled(delay);
     }
-    boolean more = copy(Objects.requireNonNull(input), writer);
+    return loggedCopy != null
+        ? continueLoggedCopy(loggedCopy)
+        : continueInput(Objects.requireNonNull(input), writer);
+  }
+
+  private Step continueInput(Supplier<StoredItem> input, DataFileWriter writer) {
+    boolean more;
+    try {
+      more = copy(input, writer);
+    } catch (SnapshotExpiredException e) {
+      // Without the log, the next attempt would need a snapshot again, which would expire too.
+      throw LogPins.canPin(Objects.requireNonNull(definition))
+          ? new TransientException("The snapshot has ended: " + e.getMessage(), e)
+          : e;
+    }
     saveProgress();
-    return more ? repeatedWork() : commit(writer);
+    if (more) {
+      return repeatedWork();
+    }
+    closeInput.run();
+    return commit(
+        new Manifest(
+            job().describe(Objects.requireNonNull(definition), origin, items, bytes),
+            writer.finish()));
+  }
+
+  private Step continueLoggedCopy(LoggedCopy copy) {
+    Optional<Manifest> manifest =
+        copy.advance(throttle(), Deadline.after(context.checkpointInterval()));
+    copy.instance().ifPresentOrElse(this::yieldTo, this::stopYielding);
+    Phase phase = copy.instance().isPresent() ? Phase.COPYING : Phase.MERGING;
+    Activity activity = status().activity();
+    if (activity.phase() != phase || status().logCheckpoint() == null) {
+      activity = Activity.begin(phase, estimatedItems, context.now());
+    }
+    long size = manifest.map(complete -> complete.info().bytes()).orElse(0L);
+    save(
+        status()
+            .withActivity(activity.at(copy.items(), size))
+            .withLogCheckpoint(copy.checkpoint()));
+    context.onStep().accept(BackupStep.COPY_CHECKPOINTED);
+    return manifest.map(this::commit).orElseGet(this::repeatedWork);
   }
 
   private void saveProgress() {
     JobStatus next = status().withActivity(status().activity().at(items, bytes));
     // No attempt resumes from this checkpoint. It holds the most items that any attempt has
-    // copied, and raising it resets the count of attempts.
+    // copied, and raising it resets the count of attempts. It also shows that a snapshot was open.
     if (items > next.checkpoint().items()) {
       SourceCursor.Checkpoint furthest = new SourceCursor.Checkpoint(0, items, items, bytes);
       next = next.withCheckpoint(furthest, /* source= */ "");
@@ -148,25 +211,22 @@ final class WriteHandler extends BackupJobHandler {
     save(next);
   }
 
-  /** Ends the data files and publishes their manifest, if this attempt still owns the job. */
-  private Step commit(DataFileWriter writer) {
-    closeInput.run();
-    Manifest manifest =
-        new Manifest(
-            job().describe(Objects.requireNonNull(definition), origin, items, bytes),
-            writer.finish());
+  /** Publishes the manifest of the data files, if this attempt still owns the job. */
+  private Step commit(Manifest manifest) {
     context.onStep().accept(BackupStep.DATA_WRITTEN);
     folder.publish(manifest, attempt, job().revision());
     return finish(manifest);
   }
 
-  /** Deletes the files of earlier attempts, and creates the writer of this one. */
+  /** Deletes the files of earlier attempts, unless it continues them, and creates its writer. */
   private DataFileWriter prepareWriter() {
     BackupStore store = context.writableStore(job());
     // Confirm ownership after listing. The list then cannot contain the files of a successor.
     List<BackupStore.StoredObject> abandoned = store.list(job().requireFolder());
     save(status());
-    abandoned.forEach(object -> store.delete(object.key()));
+    if (status().logCheckpoint() == null) {
+      abandoned.forEach(object -> store.delete(object.key()));
+    }
     if (job().kind() == BackupJob.Kind.EXPORT) {
       store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);
     } else {
@@ -181,36 +241,104 @@ final class WriteHandler extends BackupJobHandler {
         compressors);
   }
 
-  /** Opens the table and returns its estimated item count. */
-  private long openSnapshot() {
+  /** Opens the table by the best method that is left, and returns its estimated item count. */
+  private long openTable(DataFileWriter writer) {
+    if (status().logCheckpoint() != null) {
+      openLoggedCopy(writer);
+      return status().activity().total();
+    }
     TableDefinition table = job().table();
     LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
-    // List the table's backups and archives first, so that all are older than the snapshot.
-    Predecessors predecessors =
-        job().kind() == BackupJob.Kind.BACKUP
-            ? new Predecessors(context.store(job()), table)
-            : null;
-    OpenSnapshot snapshot =
-        context
-            .snapshots()
-            .openForBackup(table.account(), table.name(), job().kind().label() + " " + job().id());
-    closeInput = snapshot::close;
-    yieldTo(located.instance());
-    input = () -> StoredItem.ofNullable(snapshot.next());
-    definition = snapshot.definition().withSwap(null, TableLineage.INITIAL);
-    if (!definition.id().equals(table.id())) {
-      throw tableDeleted();
+
+    boolean canUseLog = LogPins.canPin(located.definition());
+    boolean hasLostSnapshot =
+        status().activity().phase() == Phase.COPYING || status().checkpoint().items() > 0;
+    if (canUseLog && hasLostSnapshot) {
+      try {
+        openLoggedCopy(writer);
+        return status().activity().total();
+      } catch (TransientException e) {
+        // A database that is full or read-only may still offer snapshots.
+        LOG.info("Job {} cannot use the change log: {}", job().id(), e.getMessage());
+      }
     }
-    WriteContributors.requireRestorableFromItems(definition);
+    Predecessors predecessors = listPredecessors();
+    String purpose = job().kind().label() + " " + job().id();
+    Optional<OpenSnapshot> snapshot =
+        context.snapshots().openForBackup(table.account(), table.name(), purpose);
+    if (snapshot.isEmpty() && canUseLog) {
+      long estimate = context.host().estimateItems(located);
+      openLoggedCopy(writer);
+      return estimate;
+    }
+    read(
+        snapshot.orElseGet(
+            () -> context.snapshots().openLogical(table.account(), table.name(), purpose)),
+        located.instance(),
+        predecessors);
+    return context.host().estimateItems(located);
+  }
+
+  /** Lists what must be older than the backup's instant. Returns null for an export. */
+  private @Nullable Predecessors listPredecessors() {
+    return job().kind() == BackupJob.Kind.BACKUP
+        ? new Predecessors(context.store(job()), job().table())
+        : null;
+  }
+
+  private void read(OpenSnapshot snapshot, String instance, @Nullable Predecessors predecessors) {
+    closeInput = snapshot::close;
+    yieldTo(instance);
+    input = () -> StoredItem.ofNullable(snapshot.next());
+    definition = forManifest(snapshot.definition());
     origin =
         new Origin(
-            context.host().backendOf(located.instance()),
+            context.host().backendOf(instance),
             snapshot.isLogical() ? Consistency.LOGICAL_COPY : Consistency.SNAPSHOT,
             snapshot.marker(),
             snapshot.keyOrdered(),
             snapshot.openedAt(),
-            predecessors == null ? null : position(predecessors, definition, located.instance()));
-    return context.host().estimateItems(located);
+            predecessors == null ? null : position(predecessors, definition, instance));
+  }
+
+  private TableDefinition forManifest(TableDefinition table) {
+    if (!table.id().equals(job().table().id())) {
+      throw tableDeleted();
+    }
+    WriteContributors.requireRestorableFromItems(table);
+    ChangeLogSettings log =
+        table.setting(ChangeLogSettings.SETTING).map(each -> each.withPins(Map.of())).orElse(null);
+    return table.withSwap(null, TableLineage.INITIAL).with(ChangeLogSettings.SETTING, log);
+  }
+
+  private void openLoggedCopy(DataFileWriter writer) {
+    var target =
+        new LoggedCopy.Target(
+            job().id(),
+            job().table(),
+            context.writableStore(job()),
+            job().requireFolder(),
+            writer,
+            this::prepareDescription);
+    loggedCopy = new LoggedCopy(context.host(), pins, target, status().logCheckpoint());
+    closeInput = loggedCopy::close;
+  }
+
+  private Function<TableHandle, BackupInfo> prepareDescription() {
+    Predecessors predecessors = listPredecessors();
+    Instant time = context.now();
+    return copy -> {
+      TableDefinition table = forManifest(copy.definition());
+      Origin logged =
+          new Origin(
+              context.host().backendOf(copy.instance()),
+              Consistency.CHANGE_LOG,
+              /* marker= */ "",
+              /* keyOrdered= */ false,
+              time,
+              predecessors == null ? null : position(predecessors, table, copy.instance()));
+      return job().describe(table, logged, 0, 0);
+    };
   }
 
   /**
@@ -307,6 +435,7 @@ final class WriteHandler extends BackupJobHandler {
     // The runner retains the handler of a failed attempt, so drop the buffers.
     writer = null;
     input = null;
+    loggedCopy = null;
     closeInput = () -> {};
   }
 }

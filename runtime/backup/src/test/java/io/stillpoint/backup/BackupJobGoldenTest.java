@@ -55,7 +55,15 @@ class BackupJobGoldenTest {
         TABLE,
         Map.of(BackupJob.Parameter.PATH, "/data/in"),
         new JobStatus(
-            JobStatus.State.RUNNING, problem, 1, activity, verifiedParts, checkpoint, "f1", day(2)),
+            JobStatus.State.RUNNING,
+            problem,
+            1,
+            activity,
+            verifiedParts,
+            checkpoint,
+            "f1",
+            null,
+            day(2)),
         7);
   }
 

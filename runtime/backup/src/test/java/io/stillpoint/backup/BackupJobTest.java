@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.monitor.BackupMonitor;
+import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -111,7 +112,8 @@ class BackupJobTest extends BackupFixture {
     String id = server.backUp();
     server.expect(server.backups.restore(id, "Copy", null), "COMPLETED");
     assertContains("'Count':5", server.client.ok("Scan", "{'TableName':'Copy','IndexName':'byV'}"));
-    try (OpenSnapshot snapshot = server.source.openForBackup(ACCOUNT, "Copy", "test")) {
+    try (OpenSnapshot snapshot =
+        server.source.openForBackup(ACCOUNT, "Copy", "test").orElseThrow()) {
       assertContains(
           id, snapshot.definition().setting(RestoreSummary.SETTING).orElseThrow().backupArn());
       assertNull(server.engine.describe("Copy").get("RestoreSummary"));
@@ -121,7 +123,7 @@ class BackupJobTest extends BackupFixture {
   @Test
   @Tag("LITE-3")
   void waitsForSlotAndNamesItsHolder() {
-    OpenSnapshot holder = server.source.openForBackup(ACCOUNT, TABLE, "test");
+    OpenSnapshot holder = server.source.openForBackup(ACCOUNT, TABLE, "test").orElseThrow();
     String id = server.startBackup();
     awaitProblem("the only slot is taken: 1 snapshot");
     holder.close();
@@ -208,12 +210,15 @@ class BackupJobTest extends BackupFixture {
   }
 
   @Test
-  void failsOnceWhenSnapshotExpiresAndWarnsUntilNextBackup() {
-    server.onStep = step -> server.snapshots.close(server.snapshots.list().get(0).id());
+  void failsOnceAndWarnsUntilNextBackup() {
+    server.onStep =
+        step -> {
+          throw new BackupException("The items cannot be read.");
+        };
     String id = server.expect(server.startBackup(), "FAILED").id();
     assertEquals(List.of(BackupStep.SNAPSHOT_OPENED), server.steps);
     assertContains(
-        "snapshot of the table was closed",
+        "The items cannot be read",
         server.client.fails(
             "DescribeBackup",
             "{'BackupArn':'" + server.service.jobs().find(id).orElseThrow().arn() + "'}"));

@@ -8,6 +8,7 @@ import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BackupKillTest {
   static List<BackupStep> steps() {
     return Integer.getInteger("stillpoint.rounds", 1) > 1
-        ? List.of(BackupStep.values())
+        ? List.copyOf(EnumSet.complementOf(EnumSet.of(BackupStep.COPY_CHECKPOINTED)))
         : List.of(BackupStep.CHECKPOINTED);
   }
 

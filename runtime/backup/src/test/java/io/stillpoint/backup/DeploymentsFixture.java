@@ -93,7 +93,7 @@ abstract class DeploymentsFixture {
     await(
         "the archive is current",
         () -> {
-          server.service.continuous().wake();
+          server.engine.host.watcher().survey();
           server.service.continuous().archiveNow(definition);
           return server.service.continuous().archives(definition).windows().stream()
               .anyMatch(w -> w.table().id().equals(definition.id()) && w.latest().isAfter(now));

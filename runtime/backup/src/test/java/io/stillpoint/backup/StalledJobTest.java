@@ -172,6 +172,8 @@ class StalledJobTest {
         "TTL is enabled",
         () ->
             server.client.ok("DescribeTimeToLive", "{'TableName':'Music'}").contains("'ENABLED'"));
+    // An idle table has no job.
+    server.put(TABLE, 0, "written");
     slow.capacity = -1;
     assertEquals(TABLE, awaitProblem("ttl", SlowBackend.TIMEOUT).table());
     slow.capacity = Integer.MAX_VALUE;

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.job.transfer.Pipeline;
+import io.stillpoint.engine.job.transfer.Range;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.TableSink;
 import io.stillpoint.format.table.TableDefinition;
@@ -215,7 +216,9 @@ final class MigrationWorker implements AutoCloseable {
       }
       if (export.seek(until)) {
         new Pipeline(context.host().budget().helpers(), new TableSink(copy, resumed), until)
-            .run(List.of(new ItemRange(export, table.key())), checkpoint::advanceExport);
+            .run(
+                List.of(new ItemRange(export, table.key(), Range.Overlap.READ_AHEAD)),
+                checkpoint::advanceExport);
       }
       return export.isExhausted();
     } catch (BackupException e) {

@@ -8,11 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/**
- * Measures a space. The entry count is exact. Item sizes are encoded in the entry headers, which
- * SQL cannot sum, so the size of a large space is estimated from a sample. Reading a million
- * headers takes seconds of CPU time.
- */
+/** Measures a small space exactly, and a large one from runs of rows at evenly spaced row IDs. */
 final class SpaceSizeEstimator {
   /** Spaces with up to this many entries are measured exactly. */
   private static final int EXACT_LIMIT = 10_000;
@@ -20,68 +16,106 @@ final class SpaceSizeEstimator {
   private static final int SAMPLES = 100;
   private static final int ENTRIES_PER_SAMPLE = 100;
 
+  /** Selects the item's size in an entry's header, which SQL cannot sum. */
+  private static final String SIZE = "substr(h, " + (EntryHeader.SIZE_OFFSET + 1) + ", 4)";
+
   private SpaceSizeEstimator() {}
 
   static SpaceSize estimate(Connection connection, Relation relation) throws SQLException {
-    String sizes =
-        "SELECT substr(h, " + (EntryHeader.SIZE_OFFSET + 1) + ", 4) FROM " + relation.name();
-    if (relation.prefix() != Relation.NO_PREFIX) {
-      // Spaces that share a relation are small enough to measure exactly.
-      PreparedStatement select = connection.prepare(sizes + " WHERE k >= ? AND k < ?");
-      select.setBytes(1, relation.lowerBound());
-      select.setBytes(2, relation.upperBound());
-      return sum(select);
+    boolean shared = relation.prefix() != Relation.NO_PREFIX;
+    PreparedStatement first =
+        connection.prepare(
+            "SELECT "
+                + SIZE
+                + " FROM "
+                + relation.name()
+                + (shared ? " WHERE k >= ? AND k < ?" : "")
+                + " LIMIT "
+                + (EXACT_LIMIT + 1));
+    if (shared) {
+      first.setBytes(1, relation.lowerBound());
+      first.setBytes(2, relation.upperBound());
     }
-    long entries = connection.queryLong("SELECT count(*) FROM " + relation.name());
-    if (entries <= EXACT_LIMIT) {
-      return sum(connection.prepare(sizes));
+    long entries = 0;
+    long bytes = 0;
+    try (ResultSet rows = first.executeQuery()) {
+      for (; rows.next(); entries++) {
+        bytes += size(rows);
+      }
     }
-    SpaceSize sampled =
-        sample(
-            connection.prepare(sizes + " WHERE rowid >= ? ORDER BY rowid LIMIT ?"),
-            connection.prepare("SELECT min(rowid) FROM " + relation.name() + " WHERE rowid >= ?"),
-            connection.queryLong("SELECT max(rowid) FROM " + relation.name()));
-    return new SpaceSize(
-        entries, Math.round((double) entries * sampled.bytes() / sampled.entries()));
+    SpaceSize counted = new SpaceSize(entries, bytes);
+    SpaceSize estimate = entries <= EXACT_LIMIT ? counted : extrapolate(connection, relation);
+    return estimate.entries() < entries ? counted : estimate;
   }
 
   /**
-   * Samples runs of entries at evenly spaced row IDs. After a gap in the row IDs, the remaining
-   * samples are spread over the rest; otherwise one old entry could put them all in the same gap.
-   *
-   * @param next finds the first row ID at or after a given one
+   * Divides the row IDs into ranges, and takes each to be as dense as its first rows. After a gap,
+   * the remaining ranges are spread over the rest; otherwise one old row could put them all in that
+   * gap.
    */
-  private static SpaceSize sample(PreparedStatement select, PreparedStatement next, long last)
+  private static SpaceSize extrapolate(Connection connection, Relation relation)
       throws SQLException {
+    long last = connection.queryLong("SELECT max(rowid) FROM " + relation.name());
     long entries = 0;
     long bytes = 0;
-    long row = Long.MIN_VALUE;
-    for (int remaining = SAMPLES; remaining > 0; remaining--) {
-      next.setLong(1, row);
-      try (ResultSet rows = next.executeQuery()) {
-        rows.next();
-        row = rows.getLong(1);
-      }
-      select.setLong(1, row);
-      select.setLong(2, ENTRIES_PER_SAMPLE);
-      SpaceSize run = sum(select);
-      entries += run.entries();
-      bytes += run.bytes();
-      row += (last - row) / remaining;
+    long end = -1;
+    for (int remaining = SAMPLES; end < last; remaining--) {
+      long start =
+          findRow(
+              connection, "SELECT min(rowid) FROM " + relation.name() + " WHERE rowid > ?", end);
+      end =
+          findRow(
+              connection,
+              "SELECT max(rowid) FROM " + relation.name() + " WHERE rowid <= ?",
+              start + (last - start) / remaining);
+      SpaceSize range = extrapolate(connection, relation, start, end);
+      entries += range.entries();
+      bytes += range.bytes();
     }
     return new SpaceSize(entries, bytes);
   }
 
-  private static SpaceSize sum(PreparedStatement select) throws SQLException {
+  /** Estimates the entries between two rows, both of which exist and count. */
+  private static SpaceSize extrapolate(
+      Connection connection, Relation relation, long start, long end) throws SQLException {
+    PreparedStatement select =
+        connection.prepare(
+            "SELECT "
+                + SIZE
+                + ", rowid, substr(k, 1, 1) FROM "
+                + relation.name()
+                + " WHERE rowid BETWEEN ? AND ? ORDER BY rowid LIMIT "
+                + ENTRIES_PER_SAMPLE);
+    select.setLong(1, start);
+    select.setLong(2, end);
     long entries = 0;
     long bytes = 0;
+    long reached = start;
     try (ResultSet rows = select.executeQuery()) {
       while (rows.next()) {
-        entries++;
-        byte[] size = Rows.bytes(rows, 1);
-        bytes += size.length == Integer.BYTES ? ByteBuffer.wrap(size).getInt() : 0;
+        reached = rows.getLong(2);
+        if (relation.prefix() == Relation.NO_PREFIX
+            || Rows.bytes(rows, 3)[0] == relation.prefix()) {
+          entries++;
+          bytes += size(rows);
+        }
       }
     }
-    return new SpaceSize(entries, bytes);
+    double scale = (end - start + 1.0) / (reached - start + 1.0);
+    return new SpaceSize(Math.round(entries * scale), Math.round(bytes * scale));
+  }
+
+  private static long findRow(Connection connection, String sql, long bound) throws SQLException {
+    PreparedStatement select = connection.prepare(sql);
+    select.setLong(1, bound);
+    try (ResultSet rows = select.executeQuery()) {
+      rows.next();
+      return rows.getLong(1);
+    }
+  }
+
+  private static int size(ResultSet row) throws SQLException {
+    byte[] size = Rows.bytes(row, 1);
+    return size.length == Integer.BYTES ? ByteBuffer.wrap(size).getInt() : 0;
   }
 }

@@ -84,7 +84,24 @@ public final class BenchTable {
     awaitActive(client, table);
   }
 
-  private static void awaitActive(Client client, String table)
+  /** Gives an ACTIVE table a stream, TTL on the attribute {@code t}, and point-in-time recovery. */
+  public static void enableFeatures(Client client, String table)
+      throws IOException, InterruptedException {
+    String name = "{\"TableName\":\"" + table + "\",";
+    client.call(
+        "UpdateContinuousBackups",
+        name + "\"PointInTimeRecoverySpecification\":{\"PointInTimeRecoveryEnabled\":true}}");
+    client.call(
+        "UpdateTimeToLive",
+        name + "\"TimeToLiveSpecification\":{\"AttributeName\":\"t\",\"Enabled\":true}}");
+    client.call(
+        "UpdateTable",
+        name
+            + "\"StreamSpecification\":{\"StreamEnabled\":true,\"StreamViewType\":\"NEW_AND_OLD_IMAGES\"}}");
+  }
+
+  /** Waits until a table is ACTIVE. */
+  public static void awaitActive(Client client, String table)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!client

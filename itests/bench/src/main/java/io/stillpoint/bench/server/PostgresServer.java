@@ -100,6 +100,16 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
+  /** Runs a query whose result is one number. */
+  public long queryLong(String sql) throws SQLException {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(sql)) {
+      row.next();
+      return row.getLong(1);
+    }
+  }
+
   public int port() {
     return server.getPort();
   }

@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
@@ -79,6 +80,22 @@ public final class Deployment implements Closeable {
     }
     settle();
     return server;
+  }
+
+  /** Starts a server without tables, which this object owns. */
+  public ServerProcess startEmpty() throws Exception {
+    Callable<BackendInstance> unused = startDatabase(folder);
+    return startServer(folder);
+  }
+
+  /** Returns the server's data folder. */
+  public Path dataFolder() {
+    return ServerKind.dataFolder(folder.path());
+  }
+
+  /** Returns the database server if it is PostgreSQL. */
+  public Optional<PostgresServer> postgres() {
+    return Optional.ofNullable(postgres);
   }
 
   /** Replaces the server with a new process, whose code is not compiled yet. */

@@ -107,6 +107,11 @@ public final class WorkloadOptions {
             Backend.DYNOXIDE, Backend.SQLITE, Backend.POSTGRES, Backend.MONGODB, Backend.CASSANDRA);
   }
 
+  /** Returns the backends without the server that they are compared with. */
+  public List<Backend> ownBackends() {
+    return backends().stream().filter(backend -> backend != Backend.DYNOXIDE).toList();
+  }
+
   /** Returns whether the custom backend is both described and selected, or neither. */
   public boolean isCustomBackendValid() {
     return backends().contains(Backend.CUSTOM)

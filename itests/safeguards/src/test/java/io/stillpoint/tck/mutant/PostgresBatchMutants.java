@@ -94,6 +94,20 @@ final class PostgresBatchMutants {
                 "DDB-5/fence")
             .edit("storage/GroupStatement.java", "AND f.revision = ?", "AND f.revision >= ?"),
         Mutant.ofPostgres(
+                "mixed statement accepts a stale revision",
+                "io.stillpoint.postgres.storage.MixedStatementTest#evaluatesExpectationsAndFence",
+                "DDB-11/mixed-fence")
+            .edit(
+                "database/Migrations.java",
+                "f.revision = revisions[i]",
+                "f.revision >= revisions[i]"),
+        Mutant.ofPostgres(
+                "mixed statement ignores a locked key",
+                "io.stillpoint.postgres.storage.MixedStatementTest#respectsLocksOfTablesAndKeys",
+                "DDB-11/mixed-lock")
+            .edit(
+                "database/Migrations.java", "pg_try_advisory_xact_lock_shared(stripes[i])", "true"),
+        Mutant.ofPostgres(
                 "group statement reports a lost connection as not applied",
                 GROUPS + "reportsUnknownAfterConnectionLossInStatement",
                 "DDB-12/unknown")

@@ -66,7 +66,7 @@ record BackupCommands(Simulation simulation, Site site) {
     List<Items> versions = table.versions.between(started.requested(), simulation.now());
     String subject = "The backup " + backup.id();
     ExpectedItems expected =
-        backup.consistency().orElseThrow() == BackupSummary.Consistency.SNAPSHOT
+        backup.consistency().orElseThrow() != BackupSummary.Consistency.LOGICAL_COPY
             ? ExpectedItems.oneOf(subject, versions)
             : ExpectedItems.mixOf(subject, versions);
     site.model.backups.add(

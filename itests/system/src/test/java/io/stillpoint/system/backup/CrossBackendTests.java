@@ -71,7 +71,7 @@ public abstract class CrossBackendTests {
     Map<String, String> expected = client.checksums(table);
     for (String source : INSTANCES) {
       String arn = client.backUp(table);
-      String consistency = source.equals("ring") ? "LOGICAL_COPY" : "SNAPSHOT";
+      String consistency = source.equals("ring") ? "CHANGE_LOG" : "SNAPSHOT";
       Path manifest =
           data.resolve(
               "store/backups/000000000000/"

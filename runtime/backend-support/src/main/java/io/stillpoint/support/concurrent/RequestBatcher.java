@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Groups concurrent requests so that they share one database round trip.
@@ -84,6 +85,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
 
   private final int maxInFlight;
   private final Policy policy;
+  private final Function<R, Object> groupKey;
   private final Executor executor;
   private final Consumer<List<R>> handler;
   private final Map<Object, RequestQueue<R>> queues = new HashMap<>();
@@ -106,10 +108,27 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
   /** Creates a batcher for groups whose fixed cost calls for another policy. */
   public RequestBatcher(
       int maxInFlight, Policy policy, Executor executor, Consumer<List<R>> handler) {
+    this(maxInFlight, policy, Request::groupKey, executor, handler);
+  }
+
+  private RequestBatcher(
+      int maxInFlight,
+      Policy policy,
+      Function<R, Object> groupKey,
+      Executor executor,
+      Consumer<List<R>> handler) {
+    this.groupKey = groupKey;
     this.maxInFlight = maxInFlight;
     this.policy = policy;
     this.executor = executor;
     this.handler = handler;
+  }
+
+  /** Creates a batcher that groups requests whatever their group keys are. */
+  public static <R extends Request> RequestBatcher<R> mixing(
+      int maxInFlight, Executor executor, Consumer<List<R>> handler) {
+    Object oneKey = new Object();
+    return new RequestBatcher<>(maxInFlight, DEFAULT_POLICY, request -> oneKey, executor, handler);
   }
 
   /** Submits a request to run on the executor. Does not block. */
@@ -117,6 +136,11 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     List<R> expired = new ArrayList<>();
     drainAsync(enqueue(request, expired));
     expired.forEach(Request::expire);
+  }
+
+  /** Returns whether a group key has no group in flight, while at least so many other keys do. */
+  public synchronized boolean isIdleBeside(Object key, int otherKeys) {
+    return queues.size() >= otherKeys && !queues.containsKey(key);
   }
 
   private void drainAsync(List<R> first) {
@@ -130,7 +154,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
         // No thread is available. Fail this group and try the next, so that the queue does not
         // stall.
         submitted.forEach(request -> request.fail(e));
-        group = nextGroup(submitted.get(0).groupKey());
+        group = nextGroup(groupKey.apply(submitted.get(0)));
       }
     }
   }
@@ -140,7 +164,7 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     List<R> group = first;
     while (!group.isEmpty()) {
       execute(group);
-      group = nextGroup(group.get(0).groupKey());
+      group = nextGroup(groupKey.apply(group.get(0)));
     }
   }
 
@@ -155,7 +179,8 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
 
   /** Queues a request, and returns the group to start, which may be empty. */
   private synchronized List<R> enqueue(R request, List<R> expired) {
-    RequestQueue<R> queue = queues.computeIfAbsent(request.groupKey(), key -> new RequestQueue<>());
+    RequestQueue<R> queue =
+        queues.computeIfAbsent(groupKey.apply(request), key -> new RequestQueue<>());
     if (queue.inFlight < maxInFlight) {
       removeExpired(queue, expired);
     }

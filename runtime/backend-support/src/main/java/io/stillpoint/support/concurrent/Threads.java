@@ -66,4 +66,15 @@ public final class Threads {
     executor.allowCoreThreadTimeOut(true);
     return executor;
   }
+
+  /**
+   * Returns how many threads one kind of background work gets: one for every two processors and
+   * every 128 MB of heap, but from 2 to 8.
+   */
+  public static int forBackgroundWork() {
+    Runtime runtime = Runtime.getRuntime();
+    long affordable =
+        Math.min(runtime.availableProcessors() / 2, runtime.maxMemory() / (128 << 20));
+    return (int) Math.max(2, Math.min(8, affordable));
+  }
 }

@@ -33,6 +33,8 @@ public record BackupSummary(
   public enum Consistency {
     /** All items are of one instant. */
     SNAPSHOT,
+    /** All items are of one instant, which is the end of the copy. */
+    CHANGE_LOG,
     /** The items were read while clients wrote, and may include only part of a transaction. */
     LOGICAL_COPY
   }

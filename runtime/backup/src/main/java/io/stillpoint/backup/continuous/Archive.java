@@ -15,6 +15,7 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * @param position ranks the latest time among the table's backups and archives; null if an earlier
  *     Stillpoint wrote the manifest
  * @param clockFaults the periods whose times do not tell what the table held
+ * @param archivedUntil the latest time in the stored manifest. A {@link Heartbeat} may have
+ *     advanced {@code latest} beyond it, to which the same items belong
  */
 record Archive(
     String id,
@@ -48,7 +51,8 @@ record Archive(
     Instant latest,
     List<Cycle> cycles,
     @Nullable Position position,
-    ClockFaults clockFaults)
+    ClockFaults clockFaults,
+    Instant archivedUntil)
     implements RestoreSource {
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
@@ -74,6 +78,34 @@ record Archive(
   /** How long files outlive the recovery period, so that a running restore can finish. */
   private static final Duration GRACE = Duration.ofDays(1);
 
+  /** Creates a manifest as it is stored. */
+  Archive(
+      String id,
+      long version,
+      TableDefinition table,
+      Instant latest,
+      List<Cycle> cycles,
+      @Nullable Position position,
+      ClockFaults clockFaults) {
+    this(id, version, table, latest, cycles, position, clockFaults, latest);
+  }
+
+  /** Returns this archive of a table that is known to have had no write until a later time. */
+  Archive idleUntil(Instant time) {
+    if (position == null || isFinal() || !time.isAfter(latest)) {
+      return this;
+    }
+    return new Archive(
+        id,
+        version,
+        table,
+        time,
+        cycles,
+        position.withSequence(WriteTimes.of(time)),
+        clockFaults,
+        archivedUntil);
+  }
+
   static Archive start(TableDefinition table, Instant now, Position position) {
     return new Archive(
         now.toEpochMilli() + "-" + UUID.randomUUID(),
@@ -86,7 +118,7 @@ record Archive(
   }
 
   Archive at(Position newPosition) {
-    return new Archive(id, version, table, latest, cycles, newPosition, clockFaults);
+    return new Archive(id, version, table, latest, cycles, newPosition, clockFaults, archivedUntil);
   }
 
   @Override
@@ -133,7 +165,7 @@ record Archive(
     Instant earliest = Collections.max(List.of(cycles.get(0).ready(), periodStart(now)));
     return earliest.isAfter(latest)
         ? Optional.empty()
-        : Optional.of(new RecoveryWindow(folder(), table, earliest, latest));
+        : Optional.of(new RecoveryWindow(folder(), table, earliest, latest, archivedUntil));
   }
 
   /** Returns the earliest time that the recovery period covers. */

@@ -124,6 +124,8 @@ public final class ArchiveCheck extends Check {
    * wait began. The next call then begins a new wait.
    */
   private Optional<Archive> caughtUp(TableDefinition table, Deadline until) {
+    // The check relies on manifests alone, which do not advance while the table is idle.
+    archives.wake(table.id());
     if (awaited == NO_TIME) {
       // The log's time covers all visible writes only once they are sequenced.
       awaited =

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +35,11 @@ final class ArchiveCleaner {
       state.tables().forEach(table -> lastSeen.put(table.id(), state.time()));
     }
     Set<TableId> stalled = stalledTables(store, states, now);
+    UnaryOperator<Archive> extender = Heartbeat.extender(store);
     for (String folder : store.folders(Archive.ROOT, 3)) {
       try {
         Archive.load(store, folder)
+            .map(extender)
             .ifPresent(
                 archive ->
                     clean(

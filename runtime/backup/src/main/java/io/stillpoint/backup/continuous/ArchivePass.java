@@ -16,9 +16,7 @@ import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.Chunk;
 import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
-import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.entry.WriteTimes;
-import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -57,6 +55,12 @@ final class ArchivePass {
 
   /** Whether the base copy has read the table's last item. */
   private boolean copied;
+
+  /**
+   * The copied items that count toward the rate. Newer ones do not, or the copy might never
+   * overtake clients who append.
+   */
+  private int oldItems;
 
   private long nextChunk;
 
@@ -98,7 +102,9 @@ final class ArchivePass {
       // It is added again below, with this pass's files.
       cycles.remove(cycles.size() - 1);
     }
-    Instant ready = current.isCopying() ? withLog(log -> copy(log, maxItems)) : current.ready();
+    long started = TimeUnit.MILLISECONDS.toMicros(current.started());
+    Instant ready =
+        current.isCopying() ? withLog(log -> copy(log, maxItems, started)) : current.ready();
     caughtUp = withLog(this::readChanges);
     cycles.add(
         new Cycle(
@@ -135,6 +141,10 @@ final class ArchivePass {
     return nextChunk;
   }
 
+  int oldItems() {
+    return oldItems;
+  }
+
   int copiedItems() {
     return items.size();
   }
@@ -169,10 +179,10 @@ final class ArchivePass {
    * Reads items for the base copy. Returns the first time that the copy can serve, or {@link
    * Instant#MAX} if another pass must continue it.
    */
-  private Instant copy(ChangeLog log, int maxItems) {
+  private Instant copy(ChangeLog log, int maxItems, long started) {
     Deadline until = Deadline.after(SLICE);
-    while (!copied && items.size() < maxItems && hasRoom(items) && !until.hasPassed()) {
-      int limit = Math.min(pages.size(), maxItems - items.size());
+    while (!copied && oldItems < maxItems && ItemVersion.hasRoom(items) && !until.hasPassed()) {
+      int limit = Math.min(pages.size(), Math.max(maxItems - oldItems, items.size() - oldItems));
       KeyRange range = new KeyRange.OfSpace(cursor, null);
       Page page;
       try {
@@ -185,8 +195,8 @@ final class ArchivePass {
         break;
       }
       for (Entry entry : page.entries()) {
-        items.add(
-            new ItemVersion(0, KeyCodec.digest(entry.key()), ItemEntry.jsonBytes(entry.value())));
+        items.add(ItemVersion.of(entry));
+        oldItems += WriteTimes.timeOf(entry.writeId()) < started ? 1 : 0;
         cursor = entry.key().next();
       }
       copied = !page.more();
@@ -203,9 +213,10 @@ final class ArchivePass {
   /** Reads change records and returns whether it reached the end of the log. */
   private boolean readChanges(ChangeLog log) {
     boolean sequenced = logs.sequencer().catchUp(log, Deadline.after(SLICE));
-    logs.sequencer().heartbeat(log);
+    // A heartbeat may have taken the archive beyond the log's time.
+    logs.sequencer().advanceTime(log, previous.archive().latest());
     LogHead head = log.head();
-    while (nextChunk < head.next() && hasRoom(changes)) {
+    while (nextChunk < head.next() && ItemVersion.hasRoom(changes)) {
       for (Chunk chunk : log.chunks(nextChunk, head.next())) {
         chunk.records().forEach(this::add);
         nextChunk++;
@@ -223,13 +234,8 @@ final class ArchivePass {
   private void add(LogRecord record) {
     latest = record.time();
     if (record.change().recoveryId() == recoveryId) {
-      changes.add(
-          new ItemVersion(record.time(), record.change().digest(), record.change().newImage()));
+      changes.add(ItemVersion.of(record));
     }
-  }
-
-  private static boolean hasRoom(List<ItemVersion> file) {
-    return file.stream().mapToLong(ItemVersion::length).sum() < ItemVersion.FILE_BYTES;
   }
 
   private static Instant toMillis(long time) {

@@ -11,13 +11,16 @@ import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.LogHead;
-import io.stillpoint.engine.changelog.TablePoller;
 import io.stillpoint.engine.job.LocalJob;
+import io.stillpoint.engine.job.NextRun;
+import io.stillpoint.engine.job.TablePoller;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,16 +41,27 @@ final class Archiver implements TablePoller.Task {
    */
   private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(6);
 
+  /**
+   * An idle table gets a pass this often, so that a lost heartbeat cannot make its archive expire.
+   */
+  private static final Duration REFRESH_INTERVAL = Duration.ofHours(12);
+
   private final ArchiverContext context;
   private final TableDefinition table;
   private final BatchSizer pages = new BatchSizer(ArchivePass.PAGE_ITEMS);
   private final BaseCopyProgress progress;
   private volatile @Nullable Archive published;
 
+  /** What the last run has found to have all of the table's writes, or null. */
+  private volatile @Nullable Complete complete;
+
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
   private @Nullable Archive starting;
 
-  /** What the last run has continued, or null if it has committed no pass. */
+  /**
+   * What the last run has continued, or null if it has neither committed a pass nor found that none
+   * is needed.
+   */
   private @Nullable Continuation continued;
 
   /** Identifies the checkpoint that the last run read, and changes with every commit. */
@@ -67,6 +81,8 @@ final class Archiver implements TablePoller.Task {
       this(archive.id(), copy.instance(), copy.revision());
     }
   }
+
+  private record Complete(Archive archive, TableHandle copy) {}
 
   /** What a run reads from the table's database before it decides what to do. */
   private record Observation(
@@ -99,8 +115,35 @@ final class Archiver implements TablePoller.Task {
     return progress.job();
   }
 
+  /**
+   * Returns the archive if the last run has found that it has all writes to a copy. The name of the
+   * table may lead to another copy than the one that is watched. Thread-safe.
+   */
+  Optional<Archive> completeArchiveOf(TableHandle copy) {
+    return Optional.ofNullable(complete)
+        .filter(
+            found ->
+                found.copy().instance().equals(copy.instance())
+                    && found.copy().revision() == copy.revision())
+        .map(Complete::archive);
+  }
+
   @Override
-  public synchronized Duration run() {
+  public synchronized NextRun run(TableHandle copy, boolean idle) {
+    complete = null;
+    Duration pause = archive(idle);
+    return completeArchiveOf(copy).isPresent()
+        ? NextRun.caughtUp(INTERVAL, NextRun.NEVER)
+        : NextRun.after(pause);
+  }
+
+  /** Runs a pass ahead of the schedule, unless another server archives the table. */
+  synchronized void runPass() {
+    archive(false);
+  }
+
+  /** Returns the pause before the next run. */
+  private Duration archive(boolean idle) {
     Continuation last = continued;
     continued = null;
     Observation seen =
@@ -134,14 +177,56 @@ final class Archiver implements TablePoller.Task {
     ArchiverState state = ArchiverState.decode(seen.checkpoint().state());
     // This comes first, so that the published manifest stays current while another server archives.
     boolean resumable = canResume(state, seen, store, location);
+    boolean interrupted = !new Continuation(state.archive(), seen.copy()).equals(last);
+    boolean mayBeComplete =
+        idle
+            && resumable
+            && !needsPass(state, seen, store)
+            && withPosition(state, seen, store, interrupted).equals(state);
+    if (mayBeComplete && isComplete(state.archive(), seen.checkpoint().nextChunk(), seen.copy())) {
+      complete = new Complete(state.archive(), seen.copy());
+      continued = new Continuation(state.archive(), seen.copy());
+      progress.abandon();
+      return INTERVAL;
+    }
     if (isRunningElsewhere(state)) {
       progress.abandon();
       return INTERVAL;
     }
-    boolean interrupted = !new Continuation(state.archive(), seen.copy()).equals(last);
     return resumable
-        ? advance(withPosition(state, seen, store, interrupted), seen, store, location)
+        ? advance(withPosition(state, seen, store, interrupted), seen, store, location, idle)
         : start(seen, store, location);
+  }
+
+  /** Returns whether the manifest must change although the table may have had no write. */
+  private boolean needsPass(ArchiverState state, Observation seen, BackupStore store) {
+    Archive archive = state.archive();
+    Instant now = context.clock().instant();
+    // Only a pass records a leap, which may turn out to be the start of a clock fault.
+    Instant leapsAt =
+        context.heartbeats().extend(archive, store).latest().plus(ClockFaults.TOLERANCE);
+    return requireNonNull(published).version() != archive.version()
+        || !state.store().equals(context.stores().settings().store().text())
+        || !archive.table().equals(seen.table())
+        || archive.newest().needsSuccessor(now)
+        || now.isAfter(archive.latest().plus(REFRESH_INTERVAL))
+        || now.isAfter(leapsAt);
+  }
+
+  /** Returns whether the end of a published archive restores the table as it is now. */
+  private boolean isComplete(Archive archive, long nextChunk, TableHandle copy) {
+    // Passes must follow a clock fault to its end.
+    boolean ahead = context.heartbeats().isAhead(archive);
+    boolean copying = archive.newest().ready().isAfter(archive.latest());
+    boolean sealed = copy.definition().status() == TableStatus.DELETING;
+    return !ahead
+        && !copying
+        && !sealed
+        && context
+            .logs()
+            .withLog(
+                table,
+                log -> log.table().equals(copy) && log.endsBefore(nextChunk, archive.latest()));
   }
 
   private boolean isRunningElsewhere(ArchiverState state) {
@@ -212,21 +297,23 @@ final class Archiver implements TablePoller.Task {
     Position position = archive.position();
     if (position == null) {
       // An earlier version of Stillpoint has written the archive.
-      position = new Predecessors(store, table).next(context.deployment().get());
+      position =
+          new Predecessors(store, table, context.heartbeats()::extend)
+              .next(context.deployment().get());
     } else if (interrupted
         || !state.server().equals(context.server())
         || !Objects.equals(position.timeline(), seen.timeline())) {
-      position = new Predecessors(store, table).resumed(archive.id(), position);
+      position =
+          new Predecessors(store, table, context.heartbeats()::extend)
+              .resumed(archive.id(), position);
     }
-    return new ArchiverState(
-        archive.at(position.withTimeline(seen.timeline())),
-        state.store(),
-        state.server(),
-        state.cursor());
+    return state.with(archive.at(position.withTimeline(seen.timeline())));
   }
 
   private Archive newArchive(Observation seen, BackupStore store) {
-    Position position = new Predecessors(store, table).next(context.deployment().get());
+    Position position =
+        new Predecessors(store, table, context.heartbeats()::extend)
+            .next(context.deployment().get());
     return Archive.start(seen.table(), context.clock().instant(), position);
   }
 
@@ -253,7 +340,7 @@ final class Archiver implements TablePoller.Task {
 
   /** Runs, commits and publishes one pass. Returns the pause before the next run. */
   private Duration advance(
-      ArchiverState state, Observation seen, BackupStore store, String location) {
+      ArchiverState state, Observation seen, BackupStore store, String location, boolean idle) {
     ArchiveCheckpoint checkpoint = seen.checkpoint();
     if (state.archive().isFinal()) {
       // Nothing can be added, but the last pass may have failed to publish its manifest.
@@ -264,7 +351,9 @@ final class Archiver implements TablePoller.Task {
     // Each pass writes a file, so it copies a whole second's worth of items, or none.
     int itemsPerPass = rate == 0 ? Integer.MAX_VALUE : rate;
     int maxItems = baseCopyRate.limitTo(rate).delay().isZero() ? itemsPerPass : 0;
-    ArchivePass pass = new ArchivePass(context.logs(), store, pages, state, checkpoint.nextChunk());
+    ArchiverState extended = state.with(context.heartbeats().extend(state.archive(), store));
+    ArchivePass pass =
+        new ArchivePass(context.logs(), store, pages, extended, checkpoint.nextChunk());
     ArchiverState next = pass.run(location, context.server(), maxItems, context.clock().instant());
     if (!commit(checkpoint, pass.nextChunk(), next)) {
       return INTERVAL;
@@ -274,9 +363,12 @@ final class Archiver implements TablePoller.Task {
     next.archive().publish(store);
     published = next.archive();
     lastPassNanos = context.clock().nanoTime();
-    baseCopyRate.spend(pass.copiedItems());
+    baseCopyRate.spend(pass.oldItems());
     if (!pass.isCaughtUp()) {
       return Duration.ZERO;
+    }
+    if (idle && isComplete(next.archive(), pass.nextChunk(), seen.copy())) {
+      complete = new Complete(next.archive(), seen.copy());
     }
     return state.archive().newest().isCopying() ? baseCopyRate.delay() : INTERVAL;
   }

@@ -29,5 +29,6 @@ record ArchiverContext(
     Supplier<String> deployment,
     KnownTimelines timelines,
     ToLongFunction<TableHandle> knownItems,
+    Heartbeats heartbeats,
     String server,
     EngineClock clock) {}

@@ -28,6 +28,10 @@ record ArchiverState(Archive archive, String store, String server, @Nullable Ent
                   fields.required("server", TEXT, ArchiverState::server),
                   fields.emptyIfNull("cursor", HEX_KEY, ArchiverState::cursor)));
 
+  ArchiverState with(Archive next) {
+    return new ArchiverState(next, store, server, cursor);
+  }
+
   Bytes encode() {
     return CODEC.encode(this);
   }

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.ItemSource;
@@ -8,10 +9,12 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.KnownTimelines;
-import io.stillpoint.engine.changelog.TablePoller;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
+import io.stillpoint.engine.job.TablePoller;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -55,7 +58,10 @@ public final class ContinuousBackups implements AutoCloseable {
   private final StoreOwner owner;
   private final KnownTimelines timelines;
   private final EngineClock clock;
-  private final Scheduler cleaner;
+  private final TableWatcher watcher;
+  private final Heartbeats heartbeats;
+  private final IdleArchives idle;
+  private final Scheduler upkeep;
 
   /**
    * The state of one table's archive.
@@ -84,6 +90,9 @@ public final class ContinuousBackups implements AutoCloseable {
     clock = host.clock();
     owner = new StoreOwner(host);
     timelines = host.timelines();
+    watcher = host.watcher();
+    String server = UUID.randomUUID().toString();
+    heartbeats = new Heartbeats(server, clock);
     ArchiverContext context =
         new ArchiverContext(
             host.changeLogs(),
@@ -93,16 +102,19 @@ public final class ContinuousBackups implements AutoCloseable {
             owner::assignDeployment,
             timelines,
             host::lastKnownItems,
-            UUID.randomUUID().toString(),
+            heartbeats,
+            server,
             clock);
     poller =
-        host.changeLogs()
-            .newPoller(
-                "archiver",
-                table -> ChangeLogSettings.of(table).hasRecovery(),
-                table -> new Archiver(context, table));
-    cleaner = new Scheduler(clock, "archive-cleanup", 1);
-    cleaner.repeat(this::clean, FIRST_CLEANUP, CLEANUP_INTERVAL);
+        watcher.newPoller(
+            "archiver",
+            table -> ChangeLogSettings.of(table).hasRecovery(),
+            table -> new Archiver(context, table));
+    idle = new IdleArchives(context, poller);
+    // A thread for each task, because a cleanup can take long.
+    upkeep = new Scheduler(clock, "archive-upkeep", 2);
+    upkeep.repeat(idle::beat, TableWatcher.INTERVAL, TableWatcher.INTERVAL);
+    upkeep.repeat(this::clean, FIRST_CLEANUP, CLEANUP_INTERVAL);
     monitor.addSource(baseCopies);
   }
 
@@ -112,9 +124,9 @@ public final class ContinuousBackups implements AutoCloseable {
         .toList();
   }
 
-  /** Looks for tables whose setting has changed. Does not block. */
-  public void wake() {
-    poller.wake();
+  /** Keeps a table's archiver from sleeping for a few seconds. Does not block. */
+  void wake(TableId table) {
+    poller.wake(table);
   }
 
   public KnownTimelines timelines() {
@@ -241,7 +253,7 @@ public final class ContinuousBackups implements AutoCloseable {
         .orElse(
             new Stored(
                 folder,
-                new RecoveryWindow(folder, archive.table(), archive.latest(), archive.latest()),
+                RecoveryWindow.endOf(archive),
                 "The recovery period has passed. Only backup:restore --all can use it."));
   }
 
@@ -252,7 +264,7 @@ public final class ContinuousBackups implements AutoCloseable {
   public void archiveNow(TableDefinition table) {
     poller.status().stream()
         .filter(status -> status.table().id().equals(table.id()))
-        .forEach(status -> status.task().run());
+        .forEach(status -> status.task().runPass());
   }
 
   /**
@@ -260,8 +272,9 @@ public final class ContinuousBackups implements AutoCloseable {
    *
    * @return the archive's window, once the store has all of the table's writes
    */
-  public Optional<RecoveryWindow> finish(TableDefinition table) {
-    poller.wake();
+  public Optional<RecoveryWindow> finish(LocatedTable sealed) {
+    TableDefinition table = sealed.definition();
+    watcher.onDefinition(sealed);
     archiveNow(table);
     return latest(table).filter(window -> window.table().status() == TableStatus.DELETING);
   }
@@ -283,10 +296,14 @@ public final class ContinuousBackups implements AutoCloseable {
         archiver
             .task()
             .published()
+            .map(heartbeats::extend)
             .flatMap(archive -> archive.window(now))
             .map(RecoveryWindow::latest)
             .orElse(Instant.ofEpochMilli(ChangeLogSettings.of(archiver.table()).recoveryId()));
-    return new Status(archiver.table(), Duration.between(latest, now), archiver.problem());
+    return new Status(
+        archiver.table(),
+        Duration.between(latest, now),
+        archiver.asleep() ? idle.problem() : archiver.problem());
   }
 
   private Set<String> growingFolders() {
@@ -299,6 +316,7 @@ public final class ContinuousBackups implements AutoCloseable {
   private void clean() {
     try {
       ArchiveCleaner.clean(stores.store(), growingFolders(), clock.instant());
+      heartbeats.prune(stores.store(), growingFolders());
     } catch (RuntimeException e) {
       LOG.warn("Cannot delete expired archives; will retry: {}", e.toString());
     }
@@ -308,6 +326,6 @@ public final class ContinuousBackups implements AutoCloseable {
   public void close() {
     monitor.removeSource(baseCopies);
     poller.close();
-    cleaner.close();
+    upkeep.close();
   }
 }

@@ -1,6 +1,10 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.storage.Entry;
+import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.key.KeyCodec;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -27,6 +31,21 @@ record ItemVersion(long time, Bytes digest, Bytes json) {
 
   static final int DIGEST_LENGTH = 16;
   private static final int BUFFER_BYTES = 64 << 10;
+
+  /** Returns the version of an item in a base copy. */
+  static ItemVersion of(Entry item) {
+    return new ItemVersion(0, KeyCodec.digest(item.key()), ItemEntry.jsonBytes(item.value()));
+  }
+
+  /** Returns the version that a change has made. */
+  static ItemVersion of(LogRecord record) {
+    return new ItemVersion(record.time(), record.change().digest(), record.change().newImage());
+  }
+
+  /** Returns whether a file with some versions takes more. */
+  static boolean hasRoom(List<ItemVersion> file) {
+    return file.stream().mapToLong(ItemVersion::length).sum() < FILE_BYTES;
+  }
 
   /** Returns the uncompressed length in bytes. */
   int length() {

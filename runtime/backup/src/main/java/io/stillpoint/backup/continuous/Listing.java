@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -24,26 +25,33 @@ public record Listing<S extends RestoreSource>(List<S> sources, List<Damaged> da
   }
 
   /** Reads the backups and archives of all tables that have had a name. */
-  static Listing<RestoreSource> all(BackupStore store, String account, String table) {
+  static Listing<RestoreSource> all(
+      BackupStore store, String account, String table, UnaryOperator<Archive> extender) {
     List<String> folders = store.folders(BackupInfo.ROOT + account + "/" + table + "/");
-    return join(backups(store, folders), archives(store, account, table));
+    return join(
+        backups(store, folders),
+        archives(store, store.folders(Archive.tableFolder(account, table)), extender));
   }
 
   static Listing<Archive> archives(BackupStore store) {
-    return archives(store, store.folders(Archive.ROOT, 3));
+    return archives(store, store.folders(Archive.ROOT, 3), Heartbeat.extender(store));
   }
 
   static Listing<Archive> archives(BackupStore store, String account, String table) {
-    return archives(store, store.folders(Archive.tableFolder(account, table)));
+    return archives(
+        store, store.folders(Archive.tableFolder(account, table)), Heartbeat.extender(store));
   }
 
   /**
    * Leaves out an archive that has had no pass. Servers publish a new archive before the commit
    * that decides whose it is, so such an archive may be what a loser left behind.
    */
-  private static Listing<Archive> archives(BackupStore store, List<String> folders) {
+  private static Listing<Archive> archives(
+      BackupStore store, List<String> folders, UnaryOperator<Archive> extender) {
     return read(
-        folders, folder -> Archive.load(store, folder).filter(archive -> archive.version() > 0));
+        folders,
+        folder ->
+            Archive.load(store, folder).filter(archive -> archive.version() > 0).map(extender));
   }
 
   /** Leaves out the system backups, which only refer to archives. */

@@ -21,7 +21,7 @@ import java.util.List;
 final class PointInTimeSource implements ItemSource {
   private final BackupStore store;
   private final long end;
-  private final List<ArchiveFile> files = new ArrayList<>();
+  private final List<ArchiveFile> files;
 
   /** The index of each file's first version, followed by the number of all versions. */
   private final List<Integer> offsets = new ArrayList<>(List.of(0));
@@ -31,8 +31,22 @@ final class PointInTimeSource implements ItemSource {
 
   /** Lists the files that the time needs, without reading them. */
   PointInTimeSource(BackupStore store, String folder, Instant time) {
+    this(store, filesFor(store, folder, time), WriteTimes.of(time));
+  }
+
+  /** Supplies the last version of each item in some files, of those before a time of the log. */
+  PointInTimeSource(BackupStore store, List<ArchiveFile> files, long end) {
     this.store = store;
-    end = WriteTimes.of(time);
+    this.files = files;
+    this.end = end;
+    for (ArchiveFile file : files) {
+      offsets.add(Math.addExact(offsets.get(offsets.size() - 1), file.count()));
+    }
+    versions = new LatestVersions(offsets.get(files.size()));
+  }
+
+  private static List<ArchiveFile> filesFor(BackupStore store, String folder, Instant time) {
+    long end = WriteTimes.of(time);
     Archive archive =
         Archive.load(store, folder)
             .filter(found -> found.cycleAt(time) >= 0 && !time.isAfter(found.latest()))
@@ -41,7 +55,8 @@ final class PointInTimeSource implements ItemSource {
                     new BackupException(
                         "The archive " + folder + " no longer covers " + time + "."));
     int first = archive.cycleAt(time);
-    files.addAll(archive.cycles().get(first).base().files(store, folder));
+    List<ArchiveFile> files =
+        new ArrayList<>(archive.cycles().get(first).base().files(store, folder));
     // While a backlog is archived, records can land in any later cycle.
     for (Cycle cycle : archive.cycles().subList(first, archive.cycles().size())) {
       List<ArchiveFile> log = cycle.log().files(store, folder);
@@ -50,9 +65,7 @@ final class PointInTimeSource implements ItemSource {
         break;
       }
     }
-    files.forEach(
-        file -> offsets.add(Math.addExact(offsets.get(offsets.size() - 1), file.count())));
-    versions = new LatestVersions(offsets.get(files.size()));
+    return files;
   }
 
   /** Verifies every file and determines which versions were current. */

@@ -8,6 +8,7 @@ import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /**
  * What the store already has under a table's name. A new backup or archive gets its {@link
@@ -24,8 +25,13 @@ public final class Predecessors {
    * @throws BackupException if the store fails
    */
   public Predecessors(BackupStore store, TableDefinition table) {
+    this(store, table, Heartbeat.extender(store));
+  }
+
+  /** Reads the manifests, and extends the archives by a heartbeat that is at hand. */
+  Predecessors(BackupStore store, TableDefinition table, UnaryOperator<Archive> extender) {
     this.store = store;
-    ofName = Listing.all(store, table.account(), table.name()).sources();
+    ofName = Listing.all(store, table.account(), table.name(), extender).sources();
     ofTable = Resolver.ofTable(ofName, table.id());
   }
 

@@ -42,7 +42,7 @@ public record BackupInfo(
   /** How long a system backup is kept (Developer Guide, "Delete a table with PITR enabled"). */
   public static final Duration SYSTEM_RETENTION = Duration.ofDays(35);
 
-  static final Layout<BackupInfo> LAYOUT =
+  public static final Layout<BackupInfo> LAYOUT =
       fields ->
           new BackupInfo(
               fields.required("arn", TEXT, BackupInfo::arn),
@@ -62,6 +62,11 @@ public record BackupInfo(
   public enum Consistency {
     /** All items are as of one instant. */
     SNAPSHOT,
+    /**
+     * All items are as of one instant: the end of a paged copy, to which the change log has brought
+     * them.
+     */
+    CHANGE_LOG,
     /** Each item is whole, but the items were read at different times. */
     LOGICAL_COPY
   }
@@ -71,7 +76,7 @@ public record BackupInfo(
    *
    * @param marker the kind and value of the database's snapshot marker; for a system backup, its
    *     time and archive
-   * @param time the time of the snapshot, or the start of the logical copy
+   * @param time the instant of the items, or the start of the logical copy
    * @param position null for an export, a system backup, and a backup of an earlier version
    */
   public record Origin(
@@ -90,6 +95,10 @@ public record BackupInfo(
                 fields.required("keyOrdered", BOOLEAN, Origin::keyOrdered),
                 fields.required("time", ISO_TIME, Origin::time),
                 fields.optional("position", objectOf(Position.LAYOUT), Origin::position));
+  }
+
+  public BackupInfo withSize(long newItems, long newBytes) {
+    return new BackupInfo(arn, name, schedule, created, table, origin, newItems, newBytes);
   }
 
   public String id() {

@@ -79,12 +79,20 @@ public final class DataFileWriter {
 
   /** Writes the remaining items and returns all files, of which there is at least one. */
   public List<Manifest.DataFile> finish() {
-    endBlock();
-    drainTo(0);
-    if (fileItems > 0 || files.isEmpty()) {
+    if (flush().isEmpty()) {
       endFile();
     }
     return files;
+  }
+
+  /** Writes the buffered items, and returns all files so far. More items may follow. */
+  public List<Manifest.DataFile> flush() {
+    endBlock();
+    drainTo(0);
+    if (fileItems > 0) {
+      endFile();
+    }
+    return List.copyOf(files);
   }
 
   private void endBlock() {

@@ -23,14 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param cursor must have finished its {@link SourceCursor#seek}. After a failure it may be ahead
  *     of what was written, so the caller must close it
  * @param schema the table's key
+ * @param overlap must keep the writes in order if keys may repeat
  */
-public record ItemRange(SourceCursor cursor, KeySchema schema)
+public record ItemRange(SourceCursor cursor, KeySchema schema, Overlap overlap)
     implements Range<SourceCursor.Checkpoint> {
-  /** Writes stay in order because keys may repeat, and so that a load uses only one connection. */
-  @Override
-  public Overlap overlap() {
-    return Overlap.READ_AHEAD;
-  }
 
   @Override
   public @Nullable Batch<SourceCursor.Checkpoint> read(int limit) {

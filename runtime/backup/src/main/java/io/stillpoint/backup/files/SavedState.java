@@ -13,6 +13,7 @@ import static io.stillpoint.engine.codec.FieldType.wrappedIn;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.codec.CachingCodec;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -50,6 +51,9 @@ public record SavedState(
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 1;
   private static final FieldType<Set<String>> IDS = setOf(wrappedIn("id", TEXT));
+
+  /** The files do not name their deployment. */
+  private static final CachingCodec<SavedState> FILES = new CachingCodec<>(codec(""));
 
   /** A table's registration, and its definition unless its instance has never answered. */
   public record Table(
@@ -109,7 +113,7 @@ public record SavedState(
   public static Optional<SavedState> load(BackupStore store, String deployment) {
     String key = ROOT + deployment + SUFFIX;
     try {
-      return store.get(key).map(codec(deployment)::decode);
+      return store.get(key).map(FILES::decode).map(state -> state.withDeployment(deployment));
     } catch (UnreadableRecordException e) {
       throw new BackupException(
           "Cannot read %s: %s. Replace it, or remove it to do without its settings and keys."
@@ -142,12 +146,16 @@ public record SavedState(
 
   /** Replaces the deployment's state in a store. */
   public void save(BackupStore store) {
-    store.put(ROOT + deployment + SUFFIX, codec(deployment).encode(this));
+    store.put(ROOT + deployment + SUFFIX, FILES.encode(this));
   }
 
   /** Returns whether the states differ in nothing but their times. */
   public boolean matches(SavedState other) {
     return equals(other.withTime(time));
+  }
+
+  private SavedState withDeployment(String id) {
+    return new SavedState(id, time, tables, keys, revoked, abandonedTimelines, supersededTimelines);
   }
 
   private SavedState withTime(Instant newTime) {

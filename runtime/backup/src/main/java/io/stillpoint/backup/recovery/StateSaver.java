@@ -1,7 +1,6 @@
 package io.stillpoint.backup.recovery;
 
 import io.stillpoint.api.error.StorageException;
-import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.backup.BackupService;
@@ -10,12 +9,12 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.KnownTimelines;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -141,16 +139,17 @@ public final class StateSaver {
       List<TableRegistration> rows, List<SavedState.Table> savedBefore) {
     Map<TableId, TableDefinition> savedDefinitions = new HashMap<>();
     savedBefore.forEach(table -> savedDefinitions.put(table.id(), table.definition()));
-    Map<String, Map<TableId, StoredTable>> catalogs = new HashMap<>();
+    Map<String, Map<TableId, LocatedTable>> catalogs = new HashMap<>();
     List<SavedState.Table> tables = new ArrayList<>();
     for (TableRegistration row : rows) {
-      StoredTable stored = catalogs.computeIfAbsent(row.instance(), this::catalog).get(row.table());
-      if (stored != null && stored.state() != TableState.LIVE) {
+      LocatedTable stored =
+          catalogs.computeIfAbsent(row.instance(), this::catalog).get(row.table());
+      if (stored != null && stored.stored().state() != TableState.LIVE) {
         continue;
       }
       TableDefinition definition =
           Optional.ofNullable(stored)
-              .flatMap(StateSaver::decode)
+              .map(LocatedTable::definition)
               .orElse(savedDefinitions.get(row.table()));
       if (definition == null || definition.status() != TableStatus.DELETING) {
         tables.add(
@@ -161,20 +160,10 @@ public final class StateSaver {
     return tables;
   }
 
-  private static Optional<TableDefinition> decode(StoredTable stored) {
-    try {
-      return Optional.of(TableDocument.decode(stored.document()));
-    } catch (IllegalArgumentException e) {
-      // Requests report the damaged definition. It must not stop the saving of other tables.
-      return Optional.empty();
-    }
-  }
-
   /** Returns the tables of an instance, or none if it is unavailable. */
-  private Map<TableId, StoredTable> catalog(String instance) {
+  private Map<TableId, LocatedTable> catalog(String instance) {
     try {
-      return host.storedTables(instance).stream()
-          .collect(Collectors.toMap(StoredTable::id, table -> table));
+      return host.catalog(instance);
     } catch (StorageException | ServiceException e) {
       return Map.of();
     }

@@ -254,9 +254,7 @@ final class TableRecovery {
       return job.with(BackupJob.Parameter.FOLDER, source.folder());
     }
     Instant end = source.time();
-    return job.with(
-        BackupJob.Parameter.SOURCE,
-        new RecoveryWindow(source.folder(), source.table(), end, end).source(end));
+    return job.with(BackupJob.Parameter.SOURCE, RecoveryWindow.endOf(source).source(end));
   }
 
   private TableStep step(Action action, String note) {

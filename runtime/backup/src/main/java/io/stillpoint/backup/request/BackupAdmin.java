@@ -248,6 +248,7 @@ public final class BackupAdmin implements Backups {
             known ->
                 switch (known.consistency()) {
                   case SNAPSHOT -> BackupSummary.Consistency.SNAPSHOT;
+                  case CHANGE_LOG -> BackupSummary.Consistency.CHANGE_LOG;
                   case LOGICAL_COPY -> BackupSummary.Consistency.LOGICAL_COPY;
                 }),
         origin.map(BackupInfo.Origin::backend).orElse(""),

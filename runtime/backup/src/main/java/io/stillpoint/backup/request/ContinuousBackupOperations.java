@@ -86,7 +86,6 @@ final class ContinuousBackupOperations {
             }
           }
           TableInfo updated = tables.alter(caller.account(), request, deadline);
-          service.continuous().wake();
           return description(
               updated.definition(), updated.isPending() ? Duration.ZERO : FIRST_WINDOW_WAIT);
         });

@@ -2,10 +2,11 @@ package io.stillpoint.backup.verify;
 
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
-import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.IntStream;
 
 /**
- * Finds the items whose derived entries may be wrong, from scans alone. Not thread-safe.
+ * Finds the items whose derived entries may be wrong, from scans alone. Thread-safe.
  *
  * <p>Each item belongs to a bucket. The bucket's sum gains the checksums of the entries that the
  * item should have, and loses those of the entries that it has. If the two agree, the sum is zero.
@@ -14,29 +15,29 @@ import java.util.Arrays;
 final class BucketSums {
   private static final int BUCKET_BITS = 20;
 
-  private final int[] sums = new int[1 << BUCKET_BITS];
+  private final AtomicIntegerArray sums = new AtomicIntegerArray(1 << BUCKET_BITS);
 
   /** Counts an entry that an item should have in a space. */
   void addExpected(EntryKey item, int space, Entry entry) {
-    sums[bucket(item)] += checksum(space, entry);
+    sums.addAndGet(bucket(item), checksum(space, entry));
   }
 
   /** Counts an entry of an item that a space has. */
   void addFound(EntryKey item, int space, Entry entry) {
-    sums[bucket(item)] -= checksum(space, entry);
+    sums.addAndGet(bucket(item), -checksum(space, entry));
   }
 
   /** Unbalances the bucket of an item that cannot be parsed. */
   void addDamaged(EntryKey item) {
-    sums[bucket(item)]++;
+    sums.incrementAndGet(bucket(item));
   }
 
   boolean isSuspect(EntryKey item) {
-    return sums[bucket(item)] != 0;
+    return sums.get(bucket(item)) != 0;
   }
 
   boolean hasSuspects() {
-    return Arrays.stream(sums).anyMatch(sum -> sum != 0);
+    return IntStream.range(0, sums.length()).anyMatch(bucket -> sums.get(bucket) != 0);
   }
 
   private static int bucket(EntryKey item) {

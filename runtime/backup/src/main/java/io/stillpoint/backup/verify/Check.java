@@ -30,6 +30,7 @@ public abstract class Check implements AutoCloseable {
 
   Verification result;
   private long entriesRead;
+  private long entriesInSpace;
 
   protected Check(Verification result) {
     this.result = result;
@@ -55,10 +56,16 @@ public abstract class Check implements AutoCloseable {
     return entriesRead;
   }
 
+  /** Returns how many entries of the current space this object has scanned. */
+  public final long entriesInSpace() {
+    return from == null ? 0 : entriesInSpace;
+  }
+
   /** Reads the next page. An entry that fails the backend's checksum has an empty value. */
   protected final Page read(TableData data, int space, int limit) {
     Page page = data.salvagedPage(space, from, limit);
     entriesRead += page.entries().size();
+    entriesInSpace = (from == null ? 0 : entriesInSpace) + page.entries().size();
     return page;
   }
 

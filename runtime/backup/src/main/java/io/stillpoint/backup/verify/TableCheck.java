@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -123,13 +125,11 @@ public final class TableCheck extends Check {
   /** Adds a page to the sums, and returns whether the space has more. */
   private boolean sumPage(BucketSums sums, TableData data, int limit) {
     Page page = read(data, space, limit);
-    for (Entry entry : page.entries()) {
-      if (space == Spaces.ITEMS) {
-        sumItem(sums, data.copy().definition(), entry);
-      } else {
-        sums.addFound(owner(data, entry), space, entry);
-      }
-    }
+    Consumer<Entry> add =
+        space == Spaces.ITEMS
+            ? item -> sumItem(sums, data.copy().definition(), item)
+            : entry -> sums.addFound(owner(data, entry), space, entry);
+    data.forEachSlice(page.entries(), slice -> slice.forEach(add));
     advance(space, page.entries());
     return page.more();
   }
@@ -162,10 +162,14 @@ public final class TableCheck extends Check {
     Page page = read(data, space, derived.isEmpty() ? limit : Math.min(limit, EXAMINED_ENTRIES));
     List<Entry> candidates =
         page.entries().stream().filter(entry -> selected.test(owner(data, entry))).toList();
-    Set<Entry> doubtful =
-        space == Spaces.ITEMS
-            ? doubtfulItems(data.copy().definition(), derived, candidates)
-            : new DerivedSpace(data, space).seeminglyExtra(candidates);
+    Set<Entry> doubtful = ConcurrentHashMap.newKeySet();
+    data.forEachSlice(
+        candidates,
+        slice ->
+            doubtful.addAll(
+                space == Spaces.ITEMS
+                    ? doubtfulItems(data.copy().definition(), derived, slice)
+                    : new DerivedSpace(data, space).seeminglyExtra(slice)));
     if (doubtful.isEmpty()) {
       advance(space, page.entries());
       return page.more();

@@ -7,9 +7,14 @@ import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
 
+import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Position;
+import io.stillpoint.engine.changelog.Bookmark;
+import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -61,5 +66,35 @@ class ArchiveGoldenTest {
   void pointInTime() {
     assertSameBytes(
         "archive-time.txt", new ArchiveTime(day(2), ARCHIVE.folder()), ArchiveTime.CODEC);
+  }
+
+  @Test
+  void heartbeat() {
+    assertSameFields(
+        "archive-heartbeat.json",
+        new Heartbeat("s1", Map.of(ARCHIVE.folder(), new Heartbeat.Claim(4, day(6)))),
+        Heartbeat.CODEC);
+  }
+
+  @Test
+  void loggedCopy() {
+    var pinned = new CopyState.Pinned("t1", 2, new Bookmark(3_000, 4), "main", "l1");
+    FileChain base = new FileChain(CopyState.BASE_CHAIN, "f1", 5);
+    TableDefinition table =
+        TABLE.with(ChangeLogSettings.SETTING, ChangeLogSettings.of(TABLE).withPin("j1", "t1"));
+    var origin =
+        new BackupInfo.Origin(
+            "cassandra", BackupInfo.Consistency.CHANGE_LOG, "", false, day(2), null);
+    var staged =
+        new CopyState.Staged(
+            new BackupInfo("arn/b1", "first", "", day(1), table, origin, 0, 0),
+            base,
+            new FileChain(CopyState.LOG_CHAIN, "f2", 6));
+    assertSameFields(
+        "logged-copy.items.json", new CopyState.Items(pinned, base, KEY, 7), CopyState.CODEC);
+    assertSameFields(
+        "logged-copy.changes.json", new CopyState.Changes(pinned, staged, 9L), CopyState.CODEC);
+    assertSameFields(
+        "logged-copy.merge.json", new CopyState.Merge(staged, 8, "m1"), CopyState.CODEC);
   }
 }

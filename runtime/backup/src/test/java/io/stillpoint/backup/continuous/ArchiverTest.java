@@ -37,6 +37,7 @@ import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.testing.TestBackend;
@@ -94,7 +95,7 @@ class ArchiverTest {
               List.of(),
               Spaces.FIRST_INDEX,
               null)
-          .with(ChangeLogSettings.SETTING, new ChangeLogSettings(List.of(), 1, 2, 0));
+          .with(ChangeLogSettings.SETTING, new ChangeLogSettings(List.of(), 1, 2, 0, Map.of()));
 
   private final TestBackend backend = TestBackend.inMemory();
   private final TestClock clock = new TestClock();
@@ -107,7 +108,8 @@ class ArchiverTest {
           new WriteCommitter(ForkJoinPool.commonPool()));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
 
-  private final ChangeLogs logs = new ChangeLogs(backends, tables);
+  private final TableWatcher watcher = new TableWatcher(backends, tables);
+  private final ChangeLogs logs = new ChangeLogs(backends, tables, watcher);
   @TempDir private Path folder;
   private BackupStores stores;
   private Archiver archiver;
@@ -143,6 +145,7 @@ class ArchiverTest {
     tables.cache(LocatedTable.of("local", stored), clock.after(Duration.ofDays(365)));
     stores = BackupStores.of(folder, Map.of(), null);
     // The tests run each pass themselves.
+    watcher.close();
     logs.close();
     archiver =
         new Archiver(
@@ -154,6 +157,7 @@ class ArchiverTest {
                 () -> "deployment",
                 new KnownTimelines(backends, registry),
                 table -> 0,
+                new Heartbeats("server", clock),
                 "server",
                 clock),
             TABLE);
@@ -168,8 +172,8 @@ class ArchiverTest {
   @Test
   void replaysWritesThatOverlapBaseCopy() {
     IntStream.range(0, 20).forEach(key -> write(key, "x".repeat(200_000)));
-    archiver.run();
-    archiver.run();
+    archiver.runPass();
+    archiver.runPass();
     assertEquals(
         Optional.empty(),
         archiver.published().orElseThrow().window(clock.instant()),
@@ -218,9 +222,9 @@ class ArchiverTest {
     Files.move(folder.resolve("store"), folder.resolve("unmounted"));
     IntStream.range(0, 20).forEach(key -> write(key, "x".repeat(200_000)));
     Instant written = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    assertThrows(BackupException.class, archiver::run);
+    assertThrows(BackupException.class, archiver::runPass);
     Files.move(folder.resolve("unmounted"), folder.resolve("store"));
-    archiver.run();
+    archiver.runPass();
     assertTrue(archiver.published().orElseThrow().latest().isBefore(written), "[DDB-6/latest]");
     assertRestores(archive());
   }
@@ -337,7 +341,7 @@ class ArchiverTest {
   private Point archive() {
     Instant now = clock.instant();
     for (int pass = 0; pass < 100; pass++) {
-      archiver.run();
+      archiver.runPass();
       if (archiver
           .published()
           .flatMap(archive -> archive.window(now))

@@ -10,10 +10,22 @@ import java.util.List;
 final class ArchiveMutants {
   private static final String ARCHIVE = "io.stillpoint.backup.continuous.ArchiverTest#";
 
+  private static final String IDLE = "io.stillpoint.backup.IdleTableTest#";
+
   private ArchiveMutants() {}
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "overlooks the write notices of other servers",
+                IDLE + "archivesWriteOfServerThatDiesAfterItsCommit",
+                "OPS-18/restored")
+            .edit("catalog/NoticeBoard.java", "tables.addAll(CODEC.decode(entry.value()));", ""),
+        Mutant.ofEngine(
+                "acknowledges a write that has outlasted its notice",
+                IDLE + "archivesWriteOfServerThatWasPausedUntilItsNoticeHadGone",
+                "OPS-18/restored")
+            .edit("catalog/WriteNotices.java", "isCovered(Duration.ZERO)", "!tables.isEmpty()"),
         Mutant.ofEngine(
                 "claims a time that is not archived",
                 ARCHIVE + "claimsOnlyWhatStoreHoldsAndLosesNothingInOutage",

@@ -12,6 +12,24 @@ final class BackupMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
+                "omits the changes that were made during a paged backup",
+                TESTS + "LoggedBackupTest#includesChangesToItemsThatWereCopiedAlready",
+                "BKP-11/instant")
+            .edit(
+                "backup/continuous/StagedMerge.java",
+                "files.addAll(from.staged().log().files(store, folder));",
+                ""),
+        Mutant.ofEngine(
+                "continues a backup whose log was off",
+                TESTS + "LoggedBackupTest#beginsAnewIfPinWasLost",
+                "BKP-11/instant")
+            .edit("backup/continuous/LoggedCopy.java", "throw new HistoryLostException();", ""),
+        Mutant.ofEngine(
+                "trims a pinned log",
+                TESTS + "LoggedBackupTest#keepsLogBeyondItsRetention",
+                "BKP-11/pinned")
+            .edit("changelog/Sequencer.java", "|| !log.settings().pins().isEmpty()", ""),
+        Mutant.ofEngine(
                 "publishes a backup without owning the job",
                 TESTS + "BackupJobTest#formerOwnerCannotPublish",
                 "COORD-4/manifest")

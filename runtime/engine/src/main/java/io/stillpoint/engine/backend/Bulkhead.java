@@ -233,6 +233,12 @@ public final class Bulkhead {
     return Duration.ofNanos(Math.min(nanos, MAX_REST.toNanos()));
   }
 
+  /** Returns whether requests have lately used the instance for under a twentieth of the time. */
+  public synchronized boolean isNearlyIdle() {
+    age(nanoTime.getAsLong());
+    return load < 0.05;
+  }
+
   private void age(long now) {
     if (now - lastAging >= AGING_NANOS) {
       load = (double) nanosSinceAging / (now - lastAging);

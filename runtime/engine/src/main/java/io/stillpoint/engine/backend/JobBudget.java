@@ -5,6 +5,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -128,6 +129,19 @@ public final class JobBudget {
         .map(instance -> backends.bulkhead(instance).restAfter(work))
         .max(Duration::compareTo)
         .orElse(Duration.ZERO);
+  }
+
+  /**
+   * Returns how many batches a job that holds a slot may have in progress on its instance: its
+   * share of half of the slots (SNAP-8), as far as this machine has the threads. At least 1.
+   */
+  public int parallelism(String instance) {
+    Registration<StorageEngine> current = backends.services().storage(instance);
+    int share =
+        current == null
+            ? 1
+            : current.properties().slots() / 2 / Math.max(1, holders(instance).size());
+    return Math.max(1, Math.min(share, Threads.forBackgroundWork()));
   }
 
   /** Returns the status message of a job that waits for a slot. */

@@ -16,6 +16,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,10 @@ public final class NameRegistry {
   private final HomeLocator locator;
   private final Timelines timelines;
   private final ServerRegistry servers;
+  private final DefinitionCache definitions = new DefinitionCache();
+
+  /** The rows of the last complete listing. Several pollers list all tables every few seconds. */
+  private volatile Map<VersionedRow, TableRegistration> decoded = Map.of();
 
   @Activate
   public NameRegistry(
@@ -121,6 +126,10 @@ public final class NameRegistry {
     return timelines;
   }
 
+  public DefinitionCache definitions() {
+    return definitions;
+  }
+
   public ServerRegistry servers() {
     return servers;
   }
@@ -156,23 +165,6 @@ public final class NameRegistry {
     }
   }
 
-  /**
-   * Lists one page of all tables, ordered by account and name.
-   *
-   * @param after the last row of the previous page, or null for the first page
-   */
-  public List<TableRegistration> listAll(
-      @Nullable TableRegistration after, int limit, Deadline deadline) {
-    try (Lease<CoordinationStore> lease = lease()) {
-      String afterKey = after == null ? "" : key(after.account(), after.name());
-      return lease
-          .call(store -> store.keyValues().list(COLLECTION, afterKey, limit, deadline))
-          .stream()
-          .map(NameRegistry::decode)
-          .toList();
-    }
-  }
-
   /** Lists all tables, ordered by account and name. */
   public List<TableRegistration> listAll(Deadline deadline) {
     return listPages(() -> deadline);
@@ -192,15 +184,25 @@ public final class NameRegistry {
   }
 
   private List<TableRegistration> listPages(Supplier<Deadline> deadlines) {
-    List<TableRegistration> rows = new ArrayList<>();
-    TableRegistration last = null;
+    Map<VersionedRow, TableRegistration> rows = new LinkedHashMap<>();
+    String after = "";
     while (true) {
-      List<TableRegistration> page = listAll(last, PAGE_SIZE, deadlines.get());
-      rows.addAll(page);
-      if (page.size() < PAGE_SIZE) {
-        return rows;
+      List<VersionedRow> page = listRows(after, deadlines.get());
+      for (VersionedRow row : page) {
+        TableRegistration known = decoded.get(row);
+        rows.put(row, known != null ? known : decode(row));
+        after = row.key();
       }
-      last = page.get(page.size() - 1);
+      if (page.size() < PAGE_SIZE) {
+        decoded = rows;
+        return new ArrayList<>(rows.values());
+      }
+    }
+  }
+
+  private List<VersionedRow> listRows(String afterKey, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = lease()) {
+      return lease.call(store -> store.keyValues().list(COLLECTION, afterKey, PAGE_SIZE, deadline));
     }
   }
 

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -158,6 +159,19 @@ public final class ServerRegistry {
       return lease.service().hasOtherServers(deadline)
           ? others(lease.service(), deadline).stream().filter(Peer::live).map(Peer::report).toList()
           : List.of();
+    }
+  }
+
+  /** Returns the latest time that another server has reported, or empty if this one runs alone. */
+  public Optional<Instant> latestOtherClock(Deadline deadline) {
+    try (Lease<CoordinationStore> lease = registry.lease()) {
+      if (!lease.service().hasOtherServers(deadline)) {
+        return Optional.empty();
+      }
+      return lease.service().keyValues().list(COLLECTION, "", MAX_SERVERS, deadline).stream()
+          .filter(row -> !row.key().equals(id))
+          .map(row -> codec(row.key()).decode(row.value()).contact())
+          .max(Instant::compareTo);
     }
   }
 

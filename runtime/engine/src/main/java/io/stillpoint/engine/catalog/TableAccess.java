@@ -112,6 +112,38 @@ public final class TableAccess {
         account, ref, deadline, table -> leased(table, storage -> call.apply(table, storage)));
   }
 
+  /** Like {@link #withTable}, for a callback that writes items. See {@link WriteNotices}. */
+  public <T> CompletionStage<T> writeTable(
+      String account, TableRef ref, Deadline deadline, Callback<T> call) {
+    return withTable(
+        account,
+        ref,
+        deadline,
+        (table, storage) ->
+            tables
+                .notices()
+                .around(
+                    List.of(table), storage, workers, deadline, () -> call.apply(table, storage)));
+  }
+
+  /** Like {@link #withTables}, for a callback that writes items. See {@link WriteNotices}. */
+  public <T> CompletionStage<T> writeTables(
+      String account, List<TableRef> refs, Deadline deadline, MultiTableCallback<T> call) {
+    return withTables(
+        account,
+        refs,
+        deadline,
+        (opened, storage) ->
+            tables
+                .notices()
+                .around(
+                    opened.values(),
+                    storage,
+                    workers,
+                    deadline,
+                    () -> call.apply(opened, storage)));
+  }
+
   /**
    * Like {@link #withTable}, but runs a blocking callback and all lookups on the calling thread.
    */

@@ -43,6 +43,7 @@ public final class TableDirectory {
   private final TableLocator locator;
   private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
+  private final WriteNotices notices;
   private final Duration maxRouteAge;
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
@@ -64,6 +65,7 @@ public final class TableDirectory {
     this.locator = new TableLocator(backends, registry);
     this.registrations = new RegistryCache(backends, registry, locator);
     this.writeBarrier = new WriteBarrier(backends, this);
+    this.notices = new WriteNotices(backends.clock());
     this.maxRouteAge = maxRouteAge;
   }
 
@@ -88,6 +90,10 @@ public final class TableDirectory {
 
   public TableLocator locator() {
     return locator;
+  }
+
+  public WriteNotices notices() {
+    return notices;
   }
 
   public RegistryCache registrations() {

@@ -48,6 +48,10 @@ public final class TableSizes {
   private static final int EMPTY_COST_FACTOR = 2;
 
   private static final Duration MAX_WAIT = Duration.ofMillis(200);
+
+  /** Replaces {@link #MAX_WAIT} if there is no previous result to fall back to. */
+  private static final Duration MAX_FIRST_WAIT = Duration.ofSeconds(1);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** Delay after a measurement times out, since an immediate retry would probably time out too. */
@@ -73,7 +77,14 @@ public final class TableSizes {
   }
 
   /** A cached result. {@code sizes} is null if no measurement has succeeded yet. */
-  private record Measurement(@Nullable Sizes sizes, TableLineage lineage, long staleAtNanos) {}
+  private record Measurement(@Nullable Sizes sizes, TableLineage lineage, long staleAtNanos) {
+    /**
+     * Returns the sizes for use after they have become stale. An empty table may have been loaded.
+     */
+    Optional<Sizes> fallback() {
+      return Optional.ofNullable(sizes).filter(known -> !known.items().equals(EMPTY));
+    }
+  }
 
   public TableSizes(BackendDirectory backends, Executor executor) {
     this(backends, executor, TIMEOUT);
@@ -87,7 +98,10 @@ public final class TableSizes {
 
   /** Returns the latest sizes, or empty if the table has not been measured yet. */
   public Optional<Sizes> of(TableInfo table) {
-    return of(table, Deadline.after(MAX_WAIT));
+    Measurement last = measurements.get(table.definition().id());
+    return of(
+        table,
+        Deadline.after(last != null && last.fallback().isPresent() ? MAX_WAIT : MAX_FIRST_WAIT));
   }
 
   /** Returns the latest sizes, waiting no longer than a deadline that several lookups can share. */
@@ -108,13 +122,13 @@ public final class TableSizes {
       long wait = Math.max(0, waitDeadline.remainingNanos());
       return Optional.of(requireNonNull(measurement.get(wait, TimeUnit.NANOSECONDS).sizes()));
     } catch (TimeoutException | RejectedExecutionException e) {
-      return Optional.ofNullable(last).map(Measurement::sizes);
+      return Optional.ofNullable(last).flatMap(Measurement::fallback);
     } catch (ExecutionException e) {
       LOG.info("Cannot measure table '{}': {}", table.name(), Throwables.cause(e).getMessage());
-      return Optional.ofNullable(last).map(Measurement::sizes);
+      return Optional.ofNullable(last).flatMap(Measurement::fallback);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.ofNullable(last).map(Measurement::sizes);
+      return Optional.ofNullable(last).flatMap(Measurement::fallback);
     }
   }
 
@@ -158,7 +172,7 @@ public final class TableSizes {
         measurements.put(
             id,
             new Measurement(
-                last == null ? null : last.sizes(),
+                last == null ? null : last.fallback().orElse(null),
                 table.definition().lineage(),
                 backends.clock().nanoTime() + TIMEOUT_COOLDOWN.toNanos()));
       }

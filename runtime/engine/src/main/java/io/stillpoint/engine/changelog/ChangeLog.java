@@ -1,6 +1,7 @@
 package io.stillpoint.engine.changelog;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
@@ -15,18 +16,23 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
 import io.stillpoint.format.entry.OutboxKey;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.error.ClientMessages;
 import io.stillpoint.support.concurrent.Stages;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +137,32 @@ public record ChangeLog(
     return Math.max(pending, head().time()) + 1;
   }
 
+  /** Returns whether the outbox has no record with a timestamp before a log time. */
+  public boolean hasSequencedBefore(long time) {
+    return outbox(unsequenced(head()), false, 1, Fetch.KEYS).entries().stream()
+        .allMatch(oldest -> OutboxKey.of(oldest).time() >= time);
+  }
+
+  /** Returns whether the log still has the records before a place that was its end. */
+  public boolean reaches(Bookmark formerEnd) {
+    LogHead head = head();
+    long chunk = Chunk.numberAt(formerEnd.position());
+    if (chunk < head.first() || chunk >= head.next()) {
+      return head.end().equals(formerEnd);
+    }
+    return chunks(chunk, chunk + 1).get(0).bookmarkAt(formerEnd.position()).equals(formerEnd);
+  }
+
+  /** Returns whether every write so far is in the log, before both a chunk and a time. */
+  public boolean endsBefore(long chunk, Instant time) {
+    if (!hasSequencedBefore(Long.MAX_VALUE)) {
+      return false;
+    }
+    // Read the head again: a record may have moved to the log before the outbox was read.
+    LogHead head = head();
+    return head.next() == chunk && firstChunkSince(head, WriteTimes.of(time)) == chunk;
+  }
+
   /**
    * Gives up the records of a log that may have gaps, and makes the archiver start a new archive.
    * Nobody else may use the log meanwhile. The chunks stay until the table is deleted.
@@ -178,10 +210,33 @@ public record ChangeLog(
       return false;
     }
     ChangeLogSettings raised = settings().withFloor(Math.max(head.time(), head.mark()) + 1);
-    TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, raised);
-    storage.alter(
-        table.id(), table.revision(), TableDocument.encode(next), next.spaces(), deadlines.get());
+    update(raised);
     return true;
+  }
+
+  /**
+   * Stores new settings, which makes this object stale. Returns empty if they are the current ones.
+   *
+   * @throws StaleRevisionException if the definition has changed, or a swap has paused the writes
+   */
+  Optional<LocatedTable> update(ChangeLogSettings settings) {
+    if (table.definition().isPaused()) {
+      throw new StaleRevisionException("The table is paused for a cutover", table.revision());
+    }
+    if (settings.equals(settings())) {
+      // Let the backend confirm that they are current.
+      head();
+      return Optional.empty();
+    }
+    TableDefinition next = table.definition().with(ChangeLogSettings.SETTING, settings);
+    StoredTable stored =
+        storage.alter(
+            table.id(),
+            table.revision(),
+            TableDocument.encode(next),
+            next.spaces(),
+            deadlines.get());
+    return Optional.of(new LocatedTable(table.instance(), stored, next));
   }
 
   Page outbox(SortRange sorts, boolean backwards, int limit, Fetch fetch) {

@@ -4,15 +4,22 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.Fetch;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.job.NextRun;
+import io.stillpoint.engine.job.TablePoller;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -23,12 +30,13 @@ import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,27 +68,20 @@ public final class ChangeLogs implements AutoCloseable {
   private final Sequencer sequencer;
   private final TablePoller<Maintenance> poller;
 
-  public ChangeLogs(BackendDirectory backends, TableDirectory tables) {
+  public ChangeLogs(BackendDirectory backends, TableDirectory tables, TableWatcher watcher) {
     this.backends = backends;
     this.tables = tables;
     access = new TableAccess(backends, tables);
     sequencer = new Sequencer(backends.clock());
     poller =
-        new TablePoller<>(
+        watcher.newPoller(
             "sequencer",
-            backends,
             table -> table.setting(ChangeLogSettings.SETTING).isPresent(),
             Maintenance::new);
   }
 
   public Sequencer sequencer() {
     return sequencer;
-  }
-
-  /** Starts a task for each table that meets a condition. The caller closes the poller. */
-  public <T extends TablePoller.Task> TablePoller<T> newPoller(
-      String name, Predicate<TableDefinition> condition, Function<TableDefinition, T> factory) {
-    return new TablePoller<>(name, backends, condition, factory);
   }
 
   /**
@@ -132,6 +133,17 @@ public final class ChangeLogs implements AutoCloseable {
   }
 
   /**
+   * Changes the settings of a table's log, also during a swap. Blocks, and fails like {@link
+   * #withLog(TableDefinition, Function)}.
+   *
+   * @param change may be applied again to a newer definition
+   */
+  public void updateSettings(TableDefinition table, UnaryOperator<ChangeLogSettings> change) {
+    withLog(table, log -> log.update(change.apply(log.settings())))
+        .ifPresent(altered -> tables.update(altered.stored(), altered.instance()));
+  }
+
+  /**
    * Returns the account's table with a name, if it is {@linkplain LocatedTable#isSealed sealed}.
    */
   public Optional<LocatedTable> findSealed(String account, TableRef ref, Deadline deadline) {
@@ -148,8 +160,7 @@ public final class ChangeLogs implements AutoCloseable {
    * yet. Does not block.
    */
   public Map<TableDefinition, Duration> lags() {
-    return poller.status().stream()
-        .collect(Collectors.toMap(TablePoller.Status::table, status -> status.task().lag()));
+    return poller.status().stream().collect(Collectors.toMap(TablePoller.Status::table, this::lag));
   }
 
   /**
@@ -160,7 +171,7 @@ public final class ChangeLogs implements AutoCloseable {
     List<String> problems = new ArrayList<>();
     for (TablePoller.Status<Maintenance> status : poller.status()) {
       String log = "The change log of table '" + status.table().name() + "' ";
-      Duration lag = status.task().lag();
+      Duration lag = lag(status);
       String upkeepProblem = status.task().upkeepProblem;
       if (lag.compareTo(MAX_LAG) > 0) {
         problems.add((log + "is " + lag.toSeconds() + " s behind. " + status.problem()).strip());
@@ -169,6 +180,11 @@ public final class ChangeLogs implements AutoCloseable {
       }
     }
     return problems;
+  }
+
+  private Duration lag(TablePoller.Status<Maintenance> status) {
+    Instant until = Collections.max(List.of(status.idleAt(), status.task().sequencedUntil));
+    return Duration.between(until, sequencer.clock().instant());
   }
 
   @Override
@@ -204,17 +220,12 @@ public final class ChangeLogs implements AutoCloseable {
       this.table = table;
     }
 
-    Duration lag() {
-      return Duration.between(sequencedUntil, sequencer.clock().instant());
-    }
-
     @Override
-    public Duration run() {
-      return withLog(table, this::maintain);
+    public NextRun run(TableHandle copy, boolean idle) {
+      return withLog(table, log -> maintain(log, idle));
     }
 
-    /** Returns the pause before the next run. */
-    private Duration maintain(ChangeLog log) {
+    private NextRun maintain(ChangeLog log, boolean idle) {
       Instant start = sequencer.clock().instant();
       LogHead head = log.head();
       // After a fence, even an empty outbox needs a pass, which moves its start up to the floor.
@@ -235,10 +246,31 @@ public final class ChangeLogs implements AutoCloseable {
         moreUpkeep = fenceOrTrim(log, head);
       }
       if (!caughtUp || moreUpkeep) {
-        return Duration.ZERO;
+        return NextRun.after(Duration.ZERO);
+      }
+      if (idle && nothingToSequence && upkeepProblem.isEmpty() && !awaitsFence(log, head)) {
+        idlePasses = 0;
+        return NextRun.caughtUp(INTERVAL, sealed ? NextRun.NEVER : untilTrim(log));
       }
       boolean busy = !nothingToSequence && newChunks >= BUSY_CHUNKS;
-      return busy ? BUSY_PAUSE : PAUSE.delay(idlePasses);
+      return NextRun.after(busy ? BUSY_PAUSE : PAUSE.delay(idlePasses));
+    }
+
+    private boolean awaitsFence(ChangeLog log, LogHead head) {
+      return FenceSchedule.isWorthwhile(head)
+          && !backends.purgesDeletedEntries(log.table().instance());
+    }
+
+    /** Returns the time until the oldest chunk expires. */
+    private Duration untilTrim(ChangeLog log) {
+      LogHead head = log.head();
+      if (head.first() == head.next()) {
+        return NextRun.NEVER;
+      }
+      long oldest = log.chunks(head.first(), head.first() + 1, Fetch.HEADERS).get(0).time();
+      Instant expiry = WriteTimes.toInstant(oldest).plus(StreamDefinition.RETENTION);
+      return Collections.max(
+          List.of(nextTrim.remaining(), Duration.between(sequencer.clock().instant(), expiry)));
     }
 
     /** Returns whether the next run should follow at once. */

@@ -44,9 +44,14 @@ final class FenceSchedule {
       due = clock.after(INTERVAL);
       dueDuringSwap = clock.after(INTERVAL_DURING_SWAP);
     }
-    return head.consumed() >= FEW
+    return isWorthwhile(head)
         && (swapping
             ? dueDuringSwap.hasPassed()
             : due.hasPassed() || idlePasses >= IDLE_PASSES || head.consumed() >= MANY);
+  }
+
+  /** Returns whether a fence becomes due even without further writes. */
+  static boolean isWorthwhile(LogHead head) {
+    return head.consumed() >= FEW;
   }
 }

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends to and trims change logs. Any server may do so at any time, because each commit is
@@ -84,7 +85,7 @@ public final class Sequencer {
    * @return false if time ran out first
    */
   public boolean catchUp(ChangeLog log, Deadline until) {
-    long remaining = log.holder() == null ? pass(log, false) : SequencerPass.DRAINED;
+    long remaining = log.holder() == null ? pass(log, null) : SequencerPass.DRAINED;
     if (remaining == SequencerPass.DRAINED) {
       return true;
     }
@@ -95,7 +96,7 @@ public final class Sequencer {
         return false;
       }
       long before = remaining;
-      remaining = pass(log, false);
+      remaining = pass(log, null);
       if (remaining == before) {
         Wait.pause(RETRY_DELAY);
       }
@@ -103,12 +104,16 @@ public final class Sequencer {
     return true;
   }
 
-  /** Runs one pass that advances {@link LogHead#time} even if the table is idle. */
-  public void heartbeat(ChangeLog log) {
-    pass(log, true);
+  /**
+   * Runs one pass that advances {@link LogHead#time} even if the table is idle.
+   *
+   * @param atLeast a time that the log reaches even if the clock is behind it
+   */
+  public void advanceTime(ChangeLog log, Instant atLeast) {
+    pass(log, atLeast);
   }
 
-  private long pass(ChangeLog log, boolean heartbeat) {
+  private long pass(ChangeLog log, @Nullable Instant advanceTo) {
     PassQueue queue = queues.get(log.table().id());
     long startedEarlier = queue.started.get();
     try {
@@ -123,7 +128,7 @@ public final class Sequencer {
       throw new TransientException("The server is stopping", e);
     }
     try {
-      if (!heartbeat && queue.lastDrained > startedEarlier) {
+      if (advanceTo == null && queue.lastDrained > startedEarlier) {
         // A pass that started during the wait has done the work.
         return SequencerPass.DRAINED;
       }
@@ -131,7 +136,7 @@ public final class Sequencer {
       BatchSizer records = sizers.get(log.table().id()).records();
       int limit = records.size();
       SequencerPass pass = new SequencerPass(log, clock.instant());
-      long remaining = records.call(limit, () -> pass.run(heartbeat, limit), pass::size);
+      long remaining = records.call(limit, () -> pass.run(advanceTo, limit), pass::size);
       if (remaining == SequencerPass.DRAINED) {
         queue.lastDrained = number;
       }
@@ -152,8 +157,8 @@ public final class Sequencer {
   }
 
   /**
-   * Deletes some expired chunks, except those that await archiving. Returns whether more may
-   * remain.
+   * Deletes some expired chunks, except those that an archive or a backup needs. Returns whether
+   * more may remain.
    *
    * <p>Above the low-water mark, only the log can expose a revived outbox entry. If the oldest
    * chunk has expired there, this method fences the writers instead, which makes {@code log} stale.
@@ -165,7 +170,7 @@ public final class Sequencer {
         log.settings().hasRecovery()
             ? Math.min(head.next(), ArchiveCheckpoint.read(log).nextChunk())
             : head.next();
-    if (head.first() >= end) {
+    if (head.first() >= end || !log.settings().pins().isEmpty()) {
       return false;
     }
     long horizon = WriteTimes.of(clock.instant().minus(StreamDefinition.RETENTION));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Moves the oldest batches from the outbox to the log in one commit. Single-use. */
 final class SequencerPass {
@@ -72,13 +73,13 @@ final class SequencerPass {
   /**
    * Runs the pass.
    *
-   * @param heartbeat whether to advance the head's time to the start of the pass if the outbox is
-   *     drained, or by a millisecond if it is in the future
+   * @param advanceTo unless null, the head's time advances to this or to the start of the pass if
+   *     the outbox is drained, or by a millisecond if it is in the future
    * @param maxRecords exceeded only by a batch that has more records, which cannot be split
    * @return a lower bound for the timestamps of the records that were in the outbox and still are,
    *     or {@link #DRAINED}
    */
-  long run(boolean heartbeat, int maxRecords) {
+  long run(@Nullable Instant advanceTo, int maxRecords) {
     int limit =
         Math.max(
             MIN_RECORDS,
@@ -90,10 +91,13 @@ final class SequencerPass {
         consumed == keys.size() && !scan.more()
             ? DRAINED
             : OutboxKey.of(keys.get(Math.min(consumed, keys.size() - 1))).time();
-    if (heartbeat && head.time() > WriteTimes.of(start.plus(MAX_SKEW))) {
+    if (advanceTo != null) {
+      time = Math.max(time, WriteTimes.of(advanceTo));
+    }
+    if (advanceTo != null && head.time() > WriteTimes.of(start.plus(MAX_SKEW))) {
       // Until the clock catches up, only this gives a restore a time that follows the last record.
       time = WriteTimes.of(WriteTimes.toInstant(time).truncatedTo(ChronoUnit.MILLIS).plusMillis(1));
-    } else if (heartbeat && remaining == DRAINED) {
+    } else if (advanceTo != null && remaining == DRAINED) {
       time = Math.max(time, WriteTimes.of(start));
     }
     // The head was read under the fence, so the scan saw every entry that is below the floor.

@@ -2,7 +2,6 @@ package io.stillpoint.engine.feature;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.JobBudget;
@@ -19,6 +18,7 @@ import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
@@ -27,6 +27,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.osgi.service.component.annotations.Activate;
@@ -93,9 +94,14 @@ public final class FeatureHost {
     return tables.locator().locate(table, TableData.defaultDeadline());
   }
 
-  /** Reads all tables of one instance in one call, including copies that do not serve. */
-  public List<StoredTable> storedTables(String instance) {
-    return backends.unleased(instance).tables(TableData.defaultDeadline());
+  /**
+   * Reads all tables of one instance in one call, including copies that do not serve, but not those
+   * whose definition is damaged.
+   */
+  public Map<TableId, LocatedTable> catalog(String instance) {
+    return registry
+        .definitions()
+        .decodeAll(instance, backends.unleased(instance).tables(TableData.defaultDeadline()));
   }
 
   /** Returns the name of an instance's backend, such as {@code postgres}. */
@@ -189,6 +195,11 @@ public final class FeatureHost {
   /** Returns the slots, memory and threads that all jobs of this server share. */
   public JobBudget budget() {
     return backends.budget();
+  }
+
+  /** Returns the means to run background work on tables while they are written to. */
+  public TableWatcher watcher() {
+    return control.watcher();
   }
 
   /** Returns the metadata store, in which a feature keeps collections of its own. */

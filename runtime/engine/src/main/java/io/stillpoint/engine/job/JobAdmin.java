@@ -90,7 +90,7 @@ public final class JobAdmin implements Jobs, MetricSource {
 
     @Override
     public String cancelAdvice() {
-      return "Jobs of its kind cannot be canceled.";
+      return job.cancelAdvice();
     }
   }
 

@@ -30,6 +30,7 @@ public final class LocalJob {
   private long bytes;
   private Problem problem = Problem.NONE;
   private boolean cancelRequested;
+  private String cancelAdvice = "Jobs of its kind cannot be canceled.";
 
   /** The clock's nanoseconds when the job last advanced or ended. */
   private long changedNanos;
@@ -56,6 +57,19 @@ public final class LocalJob {
     changedNanos = startNanos;
   }
 
+  /** Creates a job that has no end. An operator who tries to cancel it gets the advice. */
+  public static LocalJob continuous(EngineClock clock, Subject subject, String cancelAdvice) {
+    LocalJob job = new LocalJob(clock, subject, List.of());
+    job.stage = Stage.CONTINUOUS;
+    job.cancelAdvice = cancelAdvice;
+    return job;
+  }
+
+  /** Records a failure that the job will retry. It is shown until the next {@link #heartbeat}. */
+  public synchronized void reportProblem(String reason) {
+    problem = Problem.forOperator(Problem.Code.FAILURE, reason);
+  }
+
   /**
    * Records how far the job has come. It stalls unless the amount done or the size keeps changing.
    *
@@ -73,6 +87,7 @@ public final class LocalJob {
 
   /** Records that the job has advanced in a way that the amount done does not show. */
   public synchronized void heartbeat() {
+    problem = Problem.NONE;
     changedNanos = clock.nanoTime();
   }
 
@@ -106,6 +121,10 @@ public final class LocalJob {
     return id;
   }
 
+  synchronized String cancelAdvice() {
+    return cancelAdvice;
+  }
+
   synchronized void cancel() {
     cancelRequested = true;
   }
@@ -133,7 +152,9 @@ public final class LocalJob {
         progress,
         bytes,
         startedAt,
-        stalled ? JobMonitor.describeStall(idle) : problem.operatorText(),
+        stalled
+            ? (JobMonitor.describeStall(idle) + " " + problem.operatorText()).strip()
+            : problem.operatorText(),
         problem.code(),
         stage.isFinished() ? List.of() : actions);
   }

@@ -24,6 +24,7 @@ import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -130,16 +131,16 @@ public final class SnapshotSource {
   }
 
   /**
-   * Opens a snapshot of a table, or a logical copy if its backend has no snapshots. The caller
+   * Opens a snapshot of a table, or returns empty if its backend has no snapshots. The caller
    * closes the result.
    *
    * @throws io.stillpoint.api.error.LimitExceededException if no permit is free
    */
-  public OpenSnapshot openForBackup(String account, String table, String purpose) {
+  public Optional<OpenSnapshot> openForBackup(String account, String table, String purpose) {
     try {
-      return open(account, table, purpose, false);
+      return Optional.of(open(account, table, purpose, false));
     } catch (UnsupportedException e) {
-      return openLogical(account, table, purpose);
+      return Optional.empty();
     } catch (MissingServiceException e) {
       // Services register one by one. An instance with permits is about to offer snapshots.
       try (Lease<StorageEngine> lease =
@@ -148,7 +149,7 @@ public final class SnapshotSource {
           throw new TransientException(Throwables.message(e), e);
         }
       }
-      return openLogical(account, table, purpose);
+      return Optional.empty();
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Map;
  * work on another. Thread-safe.
  */
 public final class InstanceScheduler implements AutoCloseable {
-  private static final int THREADS = 2;
+  private static final int THREADS = Threads.forBackgroundWork();
 
   private final Map<String, Scheduler> schedulers = new HashMap<>();
   private final EngineClock clock;
@@ -23,15 +23,17 @@ public final class InstanceScheduler implements AutoCloseable {
     this.name = name;
   }
 
-  /** Schedules a task. Does nothing after {@link #close}. */
-  public synchronized void schedule(String instance, Runnable task, Duration delay) {
-    if (!closed) {
-      schedulers
-          .computeIfAbsent(
-              name + "-" + instance,
-              id -> new Scheduler(clock, id, Threads.elasticScheduler("stillpoint-" + id, THREADS)))
-          .schedule(task, delay);
+  /**
+   * Schedules a task, and returns an action that cancels it unless it has started. Does nothing
+   * after {@link #close}.
+   */
+  public synchronized Runnable schedule(String instance, Runnable task, Duration delay) {
+    if (closed) {
+      return () -> {};
     }
+    return schedulers
+        .computeIfAbsent(name + "-" + instance, id -> Scheduler.elastic(clock, id, THREADS))
+        .schedule(task, delay);
   }
 
   @Override

@@ -122,4 +122,9 @@ class CatalogGoldenTest {
         stored -> MoveMarker.decode(new VersionedRow("store", "move", 7, stored)),
         MoveMarker::encode);
   }
+
+  @Test
+  void writeNotice() {
+    assertSameBytes("write-notice.json", List.of(TABLE_ID), NoticeBoard.CODEC);
+  }
 }

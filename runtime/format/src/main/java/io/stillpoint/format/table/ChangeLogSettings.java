@@ -3,9 +3,12 @@ package io.stillpoint.format.table;
 import io.stillpoint.format.item.AttributeValue;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the users of a table's change log. A table keeps this setting once it has had a user,
@@ -17,16 +20,23 @@ import java.util.Optional;
  * @param recoveryDays the recovery period, or 0 while recovery is disabled
  * @param floor the earliest timestamp that a writer may give its batch, in epoch microseconds. The
  *     revision fence enforces it, because raising it changes the table's definition
+ * @param pins the backups that need all further records, with new images. Maps the ID of each job
+ *     to a token that changes whenever the job begins anew
  */
 public record ChangeLogSettings(
-    List<StreamDefinition> streams, long recoveryId, int recoveryDays, long floor) {
+    List<StreamDefinition> streams,
+    long recoveryId,
+    int recoveryDays,
+    long floor,
+    Map<String, String> pins) {
   public static final TableSetting<ChangeLogSettings> SETTING =
       new TableSetting<>("changeLog", ChangeLogSettings::encode, ChangeLogSettings::decode);
 
-  private static final ChangeLogSettings NONE = new ChangeLogSettings(List.of(), 0, 0, 0);
+  private static final ChangeLogSettings NONE = new ChangeLogSettings(List.of(), 0, 0, 0, Map.of());
 
   public ChangeLogSettings {
     streams = List.copyOf(streams);
+    pins = Map.copyOf(pins);
   }
 
   /** Returns a table's settings, which are empty if it never had a change log. */
@@ -53,7 +63,27 @@ public record ChangeLogSettings(
 
   /** Returns whether writes must add change records. */
   public boolean isRecording() {
-    return hasRecovery() || enabledStream().isPresent();
+    return needsNewImages() || enabledStream().isPresent();
+  }
+
+  /** Returns whether records must have the new image, whatever the stream shows. */
+  public boolean needsNewImages() {
+    return hasRecovery() || !pins.isEmpty();
+  }
+
+  /** Sets a job's pin, or removes it if the token is null. */
+  public ChangeLogSettings withPin(String job, @Nullable String token) {
+    Map<String, String> next = new HashMap<>(pins);
+    if (token == null) {
+      next.remove(job);
+    } else {
+      next.put(job, token);
+    }
+    return withPins(next);
+  }
+
+  public ChangeLogSettings withPins(Map<String, String> newPins) {
+    return new ChangeLogSettings(streams, recoveryId, recoveryDays, floor, newPins);
   }
 
   /** Adds an enabled stream and forgets the expired ones. No stream may be enabled. */
@@ -61,7 +91,7 @@ public record ChangeLogSettings(
       StreamDefinition.ViewType viewType, int shards, Instant now) {
     List<StreamDefinition> next = new ArrayList<>(readableStreams(now));
     next.add(new StreamDefinition(nextStreamId(now), viewType, null, shards, TableTags.NONE));
-    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
+    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor, pins);
   }
 
   /** Forgets all streams. An enabled one gets a successor that differs only in its ID. */
@@ -73,7 +103,7 @@ public record ChangeLogSettings(
                     new StreamDefinition(
                         nextStreamId(now), old.viewType(), null, old.shards(), old.tags()))
             .toList();
-    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
+    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor, pins);
   }
 
   private long nextStreamId(Instant now) {
@@ -92,33 +122,41 @@ public record ChangeLogSettings(
   public ChangeLogSettings with(StreamDefinition changed) {
     List<StreamDefinition> next = new ArrayList<>(streams);
     next.replaceAll(stream -> stream.id() == changed.id() ? changed : stream);
-    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor);
+    return new ChangeLogSettings(next, recoveryId, recoveryDays, floor, pins);
   }
 
   /** Enables point-in-time recovery, or changes its period. */
   public ChangeLogSettings withRecovery(int days, Instant now) {
     return new ChangeLogSettings(
-        streams, hasRecovery() ? recoveryId : now.toEpochMilli(), days, floor);
+        streams, hasRecovery() ? recoveryId : now.toEpochMilli(), days, floor, pins);
   }
 
   public ChangeLogSettings withoutRecovery() {
-    return new ChangeLogSettings(streams, 0, 0, floor);
+    return new ChangeLogSettings(streams, 0, 0, floor, pins);
   }
 
   public ChangeLogSettings withFloor(long newFloor) {
-    return new ChangeLogSettings(streams, recoveryId, recoveryDays, newFloor);
+    return new ChangeLogSettings(streams, recoveryId, recoveryDays, newFloor, pins);
   }
 
   private Map<String, AttributeValue> encode() {
-    return Map.of(
-        "streams",
-        new AttributeValue.L(streams.stream().map(StreamDefinition::encode).toList()),
-        "recoveryId",
-        AttributeValue.n(recoveryId),
-        "recoveryDays",
-        AttributeValue.n(recoveryDays),
-        "floor",
-        AttributeValue.n(floor));
+    Map<String, AttributeValue> fields =
+        new HashMap<>(
+            Map.of(
+                "streams",
+                new AttributeValue.L(streams.stream().map(StreamDefinition::encode).toList()),
+                "recoveryId",
+                AttributeValue.n(recoveryId),
+                "recoveryDays",
+                AttributeValue.n(recoveryDays),
+                "floor",
+                AttributeValue.n(floor)));
+    if (!pins.isEmpty()) {
+      Map<String, AttributeValue> tokens = new HashMap<>();
+      pins.forEach((job, token) -> tokens.put(job, AttributeValue.s(token)));
+      fields.put("pins", new AttributeValue.M(tokens));
+    }
+    return fields;
   }
 
   private static ChangeLogSettings decode(DocumentFields fields) {
@@ -129,6 +167,11 @@ public record ChangeLogSettings(
             .toList(),
         fields.number("recoveryId"),
         Math.toIntExact(fields.number("recoveryDays")),
-        fields.has("floor") ? fields.number("floor") : 0);
+        fields.has("floor") ? fields.number("floor") : 0,
+        fields.has("pins") ? decodePins(fields.map("pins")) : Map.of());
+  }
+
+  private static Map<String, String> decodePins(DocumentFields pins) {
+    return pins.values().keySet().stream().collect(Collectors.toMap(job -> job, pins::text));
   }
 }

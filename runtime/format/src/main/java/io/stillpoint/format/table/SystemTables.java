@@ -17,6 +17,9 @@ public final class SystemTables {
   /** The table that holds the stamps by which servers recognize a database. */
   public static final TableDefinition STAMPS = define("stamps", Instant.EPOCH);
 
+  /** The space of {@link #STAMPS} in which servers note the tables that they write to. */
+  public static final int NOTICES_SPACE = Spaces.WATERMARKS;
+
   private SystemTables() {}
 
   /**

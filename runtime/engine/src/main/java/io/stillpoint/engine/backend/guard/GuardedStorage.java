@@ -8,6 +8,7 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.DeferredDrop;
@@ -285,7 +286,21 @@ public final class GuardedStorage implements StorageEngine {
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
     CompletionStage<CommitOutcome> commit =
         start("commit", deadline, () -> storage.commit(batch, deadline), TIMED_OUT);
-    TableId table = batch.changes().get(0).table();
+    Change first = batch.changes().get(0);
+    TableId table = first.table();
+    if (table.equals(SystemTables.STAMPS.id())
+        && first.space() == SystemTables.NOTICES_SPACE
+        && first.kind() == Change.Kind.PUT) {
+      // Only a notice's failures count toward the instance's health, because each fails a write.
+      return commit
+          .whenComplete((outcome, failure) -> recordFailure(failure))
+          .thenApply(
+              outcome ->
+                  outcome instanceof CommitOutcome.Applied
+                          || outcome instanceof CommitOutcome.Mismatch
+                      ? outcome
+                      : record(outcome));
+    }
     if (table.equals(SystemTables.STAMPS.id()) || GenericStore.owns(table)) {
       // A stamp or heartbeat can succeed on a full disk, which must not hide the clients' failures.
       return commit;

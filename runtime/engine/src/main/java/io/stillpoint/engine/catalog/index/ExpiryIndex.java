@@ -79,6 +79,11 @@ public final class ExpiryIndex {
     return new Entry(key, writeId, Bytes.wrap(header.array()).concat(itemKey.joined()));
   }
 
+  /** Returns the time at which an entry's item expires. */
+  public static long expiryOf(Entry entry) {
+    return ByteBuffer.wrap(entry.key().sort().array()).getLong();
+  }
+
   /** Returns the primary key of an entry's item. */
   public static EntryKey itemKey(Entry entry) {
     return EntryKey.split(entry.value().slice(EntryHeader.LENGTH, entry.value().length()));

@@ -5,9 +5,10 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -28,13 +29,15 @@ final class CatalogPrefetch {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Map<Location, StoredTable> tables = new HashMap<>();
+  private final DefinitionCache definitions;
 
   private record Location(String instance, TableId table) {}
 
   /** Reads the instances of the given tables, skipping any that fail. Blocks. */
-  CatalogPrefetch(BackendDirectory backends, List<TableRegistration> rows) {
+  CatalogPrefetch(NameRegistry registry, List<TableRegistration> rows) {
+    definitions = registry.definitions();
     for (String instance : rows.stream().map(TableRegistration::instance).distinct().toList()) {
-      try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      try (Lease<StorageEngine> lease = registry.backends().lease(instance)) {
         lease
             .service()
             .tables(Deadline.after(TIMEOUT))
@@ -55,7 +58,7 @@ final class CatalogPrefetch {
             row.cutoverNumber(),
             instance ->
                 Optional.ofNullable(tables.get(new Location(instance, row.table())))
-                    .map(stored -> LocatedTable.of(instance, stored)))
+                    .map(stored -> definitions.decode(instance, stored)))
         .filter(LocatedTable::serves)
         .map(
             copy ->

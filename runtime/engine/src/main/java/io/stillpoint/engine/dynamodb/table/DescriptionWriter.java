@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the TableDescription of the DynamoDB API. As in DynamoDB's responses, a DELETING table has
@@ -30,11 +31,11 @@ import java.util.TreeMap;
 final class DescriptionWriter {
   private final JsonWriter out;
   private final TableInfo table;
-  private final TableSizes.Sizes sizes;
+  private final TableSizes.@Nullable Sizes sizes;
   private final String arn;
 
   private DescriptionWriter(
-      JsonWriter out, TableInfo table, TableSizes.Sizes sizes, String region) {
+      JsonWriter out, TableInfo table, TableSizes.@Nullable Sizes sizes, String region) {
     this.out = out;
     this.table = table;
     this.sizes = sizes;
@@ -46,7 +47,8 @@ final class DescriptionWriter {
    *
    * @param region the region to use in ARNs
    */
-  static void write(JsonWriter out, TableInfo table, TableSizes.Sizes sizes, String region) {
+  static void write(
+      JsonWriter out, TableInfo table, TableSizes.@Nullable Sizes sizes, String region) {
     new DescriptionWriter(out, table, sizes, region).write();
   }
 
@@ -59,8 +61,7 @@ final class DescriptionWriter {
       schema();
     }
     throughput(definition.throughput(), table.beforeUpdate().throughput(), Spaces.ITEMS);
-    out.member("TableSizeBytes", sizes.items().bytes());
-    out.member("ItemCount", sizes.items().entries());
+    writeSize("TableSizeBytes", Spaces.ITEMS);
     out.member("TableArn", arn);
     StreamRules.describe(out, definition, arn);
     out.member("TableId", definition.id().toString());
@@ -211,9 +212,7 @@ final class DescriptionWriter {
           table.beforeUpdate().index(index.name()).orElse(index).throughput(),
           index.space());
     }
-    SpaceSize size = sizes.of(index.space());
-    out.member("IndexSizeBytes", size.bytes());
-    out.member("ItemCount", size.entries());
+    writeSize("IndexSizeBytes", index.space());
     out.member("IndexArn", arn + "/index/" + index.name());
     out.endObject();
   }
@@ -235,5 +234,14 @@ final class DescriptionWriter {
       out.endArray();
     }
     out.endObject();
+  }
+
+  /** Omits an unknown size, because a client would take 0 for an empty table. */
+  private void writeSize(String bytesMember, int space) {
+    if (sizes != null) {
+      SpaceSize size = sizes.of(space);
+      out.member(bytesMember, size.bytes());
+      out.member("ItemCount", size.entries());
+    }
   }
 }

@@ -125,7 +125,7 @@ public final class TableAdmin implements Tables {
   private List<TableSummary> summarize(
       List<TableRegistration> rows, Function<TableInfo, Optional<TableSizes.Sizes>> measure) {
     CatalogPrefetch prefetch =
-        new CatalogPrefetch(backends, rows.size() < MANY_TABLES ? List.of() : rows);
+        new CatalogPrefetch(registry, rows.size() < MANY_TABLES ? List.of() : rows);
     Map<String, String> timedOut = new HashMap<>();
     return rows.stream().map(row -> summary(row, prefetch, measure, timedOut)).toList();
   }

@@ -70,7 +70,7 @@ public final class TableOperations {
   /** The time that a change keeps for itself while it waits for the previous one. */
   private static final Duration ALTER_RESERVE = Duration.ofMillis(1_500);
 
-  private static final TableSizes.Sizes UNKNOWN_SIZES = new TableSizes.Sizes(Map.of());
+  private static final TableSizes.Sizes NO_ITEMS = new TableSizes.Sizes(Map.of());
 
   /** One more than the largest page of ListTables, which shows whether more tables follow. */
   private static final int LIST_PAGE_SIZE = 101;
@@ -123,7 +123,7 @@ public final class TableOperations {
 
     control.lifecycle().create(definition, instance, deadline);
     TableInfo created = new TableInfo(definition, TableStatus.CREATING, 0, instance);
-    return description("TableDescription", awaitIfInstant(created, deadline), UNKNOWN_SIZES);
+    return description("TableDescription", awaitIfInstant(created, deadline), NO_ITEMS);
   }
 
   /** Adds the settings of a request that {@link #define} leaves out. */
@@ -154,8 +154,7 @@ public final class TableOperations {
   public Json.Obj describe(TableDefinition table) {
     TableStatus status =
         table.status() == TableStatus.CREATING ? table.status() : TableStatus.ACTIVE;
-    return JsonFields.parse(
-            description("Table", new TableInfo(table, status, 0, ""), UNKNOWN_SIZES))
+    return JsonFields.parse(description("Table", new TableInfo(table, status, 0, ""), NO_ITEMS))
         .child("Table")
         .object();
   }
@@ -236,7 +235,7 @@ public final class TableOperations {
   /** Describes a table in any status. The sizes may be cached. */
   public Bytes describeTable(String account, TableRequest request, Deadline deadline) {
     TableInfo table = find(account, request.table(), deadline);
-    return description("Table", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
+    return description("Table", table, sizes(table));
   }
 
   /** Returns one page of the table names that the caller may see. */
@@ -273,10 +272,7 @@ public final class TableOperations {
   /** Updates a table and describes it, usually as UPDATING. A new index is backfilled later. */
   public Bytes updateTable(String account, UpdateTable request, Deadline deadline) {
     TableInfo updated = alter(account, request, deadline);
-    return description(
-        "TableDescription",
-        awaitIfInstant(updated, deadline),
-        control.sizes().of(updated).orElse(UNKNOWN_SIZES));
+    return description("TableDescription", awaitIfInstant(updated, deadline), sizes(updated));
   }
 
   private TableDefinition update(TableInfo table, UpdateTable request) {
@@ -351,8 +347,7 @@ public final class TableOperations {
         // A database restore can bring back a sealed table without its intent.
         if (table.definition().status() != TableStatus.DELETING
             || new TableIntents(registry).isActive(table.definition().id(), deadline)) {
-          return description(
-              "TableDescription", table, control.sizes().of(table).orElse(UNKNOWN_SIZES));
+          return description("TableDescription", table, sizes(table));
         }
       }
       case ACTIVE -> {
@@ -373,7 +368,7 @@ public final class TableOperations {
           "Resource cannot be deleted as it is currently protected against deletion. Disable"
               + " deletion protection first.");
     }
-    TableSizes.Sizes sizes = control.sizes().of(table).orElse(UNKNOWN_SIZES);
+    TableSizes.Sizes sizes = sizes(table);
     listeners().beforeDeletion(table.definition());
     control.lifecycle().delete(table, transitionDueAt(table.instance()));
     control.sizes().invalidate(table.definition().id());
@@ -407,7 +402,15 @@ public final class TableOperations {
     return finder.findWithPending(account, ref, deadline);
   }
 
-  private Bytes description(String member, TableInfo table, TableSizes.Sizes sizes) {
+  /** Returns null if a table serves, but could not be measured in time. */
+  private TableSizes.@Nullable Sizes sizes(TableInfo table) {
+    if (table.status() == TableStatus.CREATING || table.status() == TableStatus.DELETING) {
+      return control.sizes().of(table, Deadline.after(Duration.ZERO)).orElse(NO_ITEMS);
+    }
+    return control.sizes().of(table).orElse(null);
+  }
+
+  private Bytes description(String member, TableInfo table, TableSizes.@Nullable Sizes sizes) {
     JsonWriter out = new JsonWriter(1024).object().name(member);
     DescriptionWriter.write(out, table, sizes, settings.current().region());
     return out.endObject().toBytes();

@@ -101,7 +101,7 @@ final class ChangeRecordContributor implements WriteContributor {
         size(keys) + size(shownOld) + size(shownNew),
         keys.json(),
         json(shownOld),
-        json(settings.hasRecovery() ? write.newImage() : shownNew));
+        json(settings.needsNewImages() ? write.newImage() : shownNew));
   }
 
   private static ChangeRecord.Event event(WriteResult write, ItemAction action) {

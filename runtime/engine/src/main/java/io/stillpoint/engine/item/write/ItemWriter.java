@@ -60,7 +60,7 @@ public final class ItemWriter {
    */
   public CompletionStage<WriteResult> write(
       String account, TableRef ref, ItemAction action, boolean wantsOld, Deadline deadline) {
-    return access.withTable(
+    return access.writeTable(
         account,
         ref,
         deadline,
@@ -118,7 +118,7 @@ public final class ItemWriter {
      */
     private CompletionStage<Void> apply(List<ItemAction> actions, BatchResult result) {
       CompletionStage<List<WriteResult>> committed =
-          access.withTable(
+          access.writeTable(
               account,
               result.table(),
               deadline,

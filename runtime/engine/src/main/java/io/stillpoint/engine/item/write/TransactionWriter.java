@@ -72,7 +72,7 @@ public final class TransactionWriter {
    */
   public CompletionStage<Transaction.Result> write(
       String account, Transaction transaction, Deadline deadline) {
-    return access.withTables(
+    return access.writeTables(
         account,
         transaction.tables(),
         deadline,

@@ -8,9 +8,11 @@ import io.stillpoint.api.storage.Page;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.support.concurrent.BatchSizer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Compares the keys and values of two copies of a table, one page per call. If both scan in the
@@ -24,6 +26,7 @@ public final class Comparison {
   private final TableData source;
   private final TableData target;
   private final boolean sameOrder;
+  private final Predicate<Entry> pending;
   private final List<Integer> spaces;
 
   /**
@@ -34,7 +37,14 @@ public final class Comparison {
    */
   public record Result(int space, Cursor next, int entries, List<Entry> differing) {}
 
-  public Comparison(TableData source, TableData target) {
+  /**
+   * Creates a comparison.
+   *
+   * @param pending tells whether a dirty key of the source still awaits replication, so that its
+   *     entries need not be compared
+   */
+  public Comparison(TableData source, TableData target, Predicate<Entry> pending) {
+    this.pending = pending;
     this.source = source;
     this.target = target;
     sameOrder = source.scansLike(target);
@@ -94,20 +104,21 @@ public final class Comparison {
     return end.from() == null || key.compareTo(end.from()) < 0;
   }
 
-  private static Result lookUp(
-      TableData scanned, TableData other, int space, Cursor at, int limit) {
+  private Result lookUp(TableData scanned, TableData other, int space, Cursor at, int limit) {
     Page page = scanned.page(space, at.from(), limit);
-    List<Entry> entries = page.entries();
-    List<Entry> differing = new ArrayList<>();
-    other.lookUp(
-        space,
-        entries.stream().map(Entry::key).toList(),
-        (found, i) -> {
-          if (found == null || !matches(entries.get(i), found)) {
-            differing.add(entries.get(i));
-          }
-        });
-    return new Result(space, at.after(page), entries.size(), differing);
+    List<Entry> differing = Collections.synchronizedList(new ArrayList<>());
+    other.forEachSlice(
+        scanned.withoutAppended(space, page.entries(), pending),
+        entries ->
+            other.lookUp(
+                space,
+                entries.stream().map(Entry::key).toList(),
+                (found, i) -> {
+                  if (found == null || !matches(entries.get(i), found)) {
+                    differing.add(entries.get(i));
+                  }
+                }));
+    return new Result(space, at.after(page), page.entries().size(), differing);
   }
 
   /** Ignores write IDs, because a backfilled index entry does not have that of its item. */

@@ -5,6 +5,7 @@ import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.job.transfer.Range.Batch;
 import io.stillpoint.engine.job.transfer.Range.Overlap;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the batches of some {@link Range}s to a {@link Sink}, for one step of a job. Swaps,
- * restores, imports and migrations all copy in this way.
+ * restores, imports, migrations and backfills all copy in this way.
  *
- * <p>The ranges run in parallel, each on one thread, or on two if its batches may {@linkplain
+ * <p>The ranges run in parallel, each on one thread, or on several if its batches may {@linkplain
  * Overlap overlap}. A thread holds one batch at a time, which bounds the memory.
  *
  * <p><b>What a reported position guarantees.</b> The backend has acknowledged every batch of the
@@ -78,10 +79,10 @@ public final class Pipeline {
     List<Lane<P>> lanes = new ArrayList<>();
     ranges.forEach(range -> lanes.add(new Lane<>(range)));
     List<Lane<P>> workers = new ArrayList<>(lanes);
-    // A lane that is listed twice gets a second thread, so that two of its batches can overlap.
+    // A lane that is listed again gets another thread, so that its batches can overlap.
     // A backend that has just failed gets no such extra load.
     if (!sink.sizer().isRecovering()) {
-      lanes.stream().filter(lane -> lane.overlap != Overlap.NONE).forEach(workers::add);
+      lanes.forEach(lane -> workers.addAll(Collections.nCopies(extraThreads(lane.overlap), lane)));
     }
     try {
       Parallel.forEach(helpers, workers, Lane::work, e -> writeFailures.contains(e) ? 1 : 0);
@@ -94,6 +95,14 @@ public final class Pipeline {
         }
       }
     }
+  }
+
+  private int extraThreads(Overlap overlap) {
+    return switch (overlap) {
+      case NONE -> 0;
+      case READ_AHEAD -> 1;
+      case WRITES -> Math.max(1, sink.parallelism() - 1);
+    };
   }
 
   private boolean mayBeginBatch() {
@@ -134,7 +143,7 @@ public final class Pipeline {
   /** A batch that has been read, and its place in the order of its range. */
   private record Pending<P>(Batch<P> batch, Outcome predecessor, Outcome outcome) {}
 
-  /** The work on one range, which up to two threads share. */
+  /** The work on one range, which several threads may share. */
   private final class Lane<P> {
     private final Range<P> range;
     private final Overlap overlap;

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param <P> an immutable position, which includes whatever the job counts, such as its items
  */
 public interface Range<P> {
-  /** How much of the work on two consecutive batches may happen at the same time. */
+  /** How much of the work on consecutive batches may happen at the same time. */
   enum Overlap {
     /** The next batch is read only after the previous one has been written. */
     NONE,
     /** The next batch is read meanwhile, but written afterwards. A key may therefore repeat. */
     READ_AHEAD,
-    /** Both batches are written at once, and in any order. No key may repeat. */
+    /** Several batches are written at once, and in any order. No key may repeat. */
     WRITES
   }
 

@@ -10,6 +10,13 @@ public interface Sink {
   BatchSizer sizer();
 
   /**
+   * Returns how many batches of one range the sink should get at once, if the range allows that.
+   */
+  default int parallelism() {
+    return 1;
+  }
+
+  /**
    * Writes entries with distinct keys, and returns once the backend has acknowledged all of them. A
    * failure may leave any of them written, so a later attempt must be able to write them again.
    */
@@ -22,6 +29,11 @@ public interface Sink {
       @Override
       public BatchSizer sizer() {
         return first.sizer();
+      }
+
+      @Override
+      public int parallelism() {
+        return first.parallelism();
       }
 
       @Override

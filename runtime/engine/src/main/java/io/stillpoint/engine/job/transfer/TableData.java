@@ -20,25 +20,31 @@ import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.SortRange;
 import io.stillpoint.api.storage.SpaceSize;
+import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BatchSizers;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
+import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.protocol.memory.MemoryBudget;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +73,12 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
 
   private static final long SMALL_ENTRY_BYTES = 4 << 10;
 
+  /** Fewer entries are not worth a thread. */
+  private static final int MIN_SLICE_ENTRIES = 100;
+
+  /** A smaller page is not worth the lookups of {@link #withoutAppended}. */
+  private static final int MIN_APPENDED_ENTRIES = 20;
+
   /** Returns the deadline for one backend or metadata store call. */
   public static Deadline defaultDeadline() {
     return Deadline.after(TIMEOUT);
@@ -75,6 +87,54 @@ public record TableData(BackendDirectory backends, LocatedTable copy) {
   /** Returns this copy's sizer for one kind of work. See {@link BatchSizers#get}. */
   public BatchSizer batchSizer(String work, int max) {
     return backends.batchSizers().get(copy.instance(), copy.stored().id(), work, max);
+  }
+
+  /** Returns {@link JobBudget#parallelism} for this copy's instance. */
+  public int parallelism() {
+    return backends.budget().parallelism(copy.instance());
+  }
+
+  /**
+   * Cuts a page into consecutive slices, and works on them in parallel. Fails like {@link
+   * Parallel}.
+   */
+  public void forEachSlice(List<Entry> entries, Consumer<List<Entry>> action) {
+    int size = Math.max(MIN_SLICE_ENTRIES, entries.size() / parallelism() + 1);
+    List<List<Entry>> slices = new ArrayList<>();
+    for (int from = 0; from < entries.size(); from += size) {
+      slices.add(entries.subList(from, Math.min(entries.size(), from + size)));
+    }
+    Parallel.forEach(backends.budget().helpers(), slices, action, failure -> 0);
+  }
+
+  /**
+   * Drops the entries of a page that a swap will replicate anyway, if the page seems to consist of
+   * such. That lets a scan overtake clients who append faster than the target can follow.
+   *
+   * @param pending tells whether a dirty key still awaits replication
+   */
+  List<Entry> withoutAppended(int space, List<Entry> page, Predicate<Entry> pending) {
+    boolean appended =
+        copy.definition().capturesDirtyKeys()
+            && page.size() >= MIN_APPENDED_ENTRIES
+            && withoutDirty(space, List.of(page.get(0), page.get(page.size() - 1)), pending)
+                .isEmpty();
+    return appended ? withoutDirty(space, page, pending) : page;
+  }
+
+  private List<Entry> withoutDirty(int space, List<Entry> entries, Predicate<Entry> pending) {
+    List<Entry> clean = new ArrayList<>();
+    List<EntryKey> owners =
+        entries.stream().map(WriteContributors.owners(copy.definition(), space)).toList();
+    lookUp(
+        Spaces.DIRTY,
+        owners,
+        (dirty, i) -> {
+          if (dirty == null || !pending.test(dirty)) {
+            clean.add(entries.get(i));
+          }
+        });
+    return clean;
   }
 
   /** Returns the sizer for batches of {@link #deleteUnchanged}. */

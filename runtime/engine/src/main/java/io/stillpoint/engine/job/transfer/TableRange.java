@@ -34,7 +34,7 @@ public final class TableRange implements Range<TableRange.Position> {
 
   @Override
   public Overlap overlap() {
-    // A scan returns no key twice, so the pipeline may write two batches at once.
+    // A scan returns no key twice, so the pipeline may write several batches at once.
     return Overlap.WRITES;
   }
 
@@ -54,6 +54,7 @@ public final class TableRange implements Range<TableRange.Position> {
             next.scan() == spaces.size(),
             position.items() + items.entries(),
             position.bytes() + items.bytes());
-    return new Batch<>(space, page.entries(), position);
+    return new Batch<>(
+        space, source.withoutAppended(space, page.entries(), dirty -> true), position);
   }
 }

@@ -25,6 +25,11 @@ public record TableSink(TableData copy, BatchSizer sizer, boolean overwrites) im
   }
 
   @Override
+  public int parallelism() {
+    return copy.parallelism();
+  }
+
+  @Override
   public void write(int space, List<Entry> entries) {
     load(space, entries.size(), loader -> entries.forEach(entry -> loader.set(entry.key(), entry)));
   }

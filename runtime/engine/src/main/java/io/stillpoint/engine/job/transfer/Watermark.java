@@ -2,6 +2,7 @@ package io.stillpoint.engine.job.transfer;
 
 import static io.stillpoint.engine.codec.FieldType.LONG_AS_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Change;
@@ -13,6 +14,7 @@ import io.stillpoint.api.storage.ReadKey;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableRevision;
+import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.support.concurrent.Stages;
@@ -48,6 +50,11 @@ public record Watermark(ReadKey key, String run, Entry stored) {
         new ReadKey(table.table(), Spaces.WATERMARKS, new EntryKey(Bytes.utf8(job), Bytes.EMPTY));
     return new Watermark(
         key, run, Stages.await(storage.read(List.of(table), List.of(key), true, deadline)).get(0));
+  }
+
+  /** Returns this watermark as a batch with a change from {@link #raiseTo} has stored it. */
+  public Watermark after(Change raise, WriteId batch) {
+    return new Watermark(key, run, new Entry(key.key(), batch, requireNonNull(raise.value())));
   }
 
   /** Returns 0 if the entry is absent or damaged, which makes the job repeat its work. */

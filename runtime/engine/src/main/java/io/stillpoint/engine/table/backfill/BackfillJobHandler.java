@@ -7,6 +7,7 @@ import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.EntryKey;
@@ -20,6 +21,7 @@ import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableSizes;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,8 +123,16 @@ final class BackfillJobHandler implements JobHandler {
    * Where a backfill resumes.
    *
    * @param watermark null in a checkpoint of version 0.1, which therefore cannot be validated
+   * @param further the watermarks of the parallel writers, or null if there were none
    */
-  record Checkpoint(EntryKey from, @Nullable Long watermark, @Nullable Long items) {
+  record Checkpoint(
+      EntryKey from, @Nullable Long watermark, @Nullable Long items, @Nullable List<Long> further) {
+    List<Long> watermarks() {
+      return Stream.concat(
+              Stream.ofNullable(watermark), Stream.ofNullable(further).flatMap(List::stream))
+          .toList();
+    }
+
     private static final Layout<EntryKey> KEY =
         fields ->
             new EntryKey(
@@ -135,7 +146,8 @@ final class BackfillJobHandler implements JobHandler {
                 new Checkpoint(
                     fields.inline(KEY, Checkpoint::from),
                     fields.optional("watermark", LONG, Checkpoint::watermark),
-                    fields.optional("items", LONG, Checkpoint::items)));
+                    fields.optional("items", LONG, Checkpoint::items),
+                    fields.optional("further", FieldType.listOf(LONG), Checkpoint::further)));
   }
 
   /**
@@ -158,17 +170,17 @@ final class BackfillJobHandler implements JobHandler {
         backends.budget().claim(Category.TRANSFER, () -> "backfill of " + payload.shown().table());
 
     EntryKey from = null;
-    long watermark = 0;
+    List<Long> watermarks = List.of();
     if (!progress.isEmpty()) {
       Checkpoint checkpoint = Checkpoint.CODEC.decode(progress);
       if (checkpoint.watermark() != null) {
         from = checkpoint.from();
-        watermark = checkpoint.watermark();
+        watermarks = checkpoint.watermarks();
         checkpointedItems = Objects.requireNonNullElse(checkpoint.items(), 0L);
       }
     }
     backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
-    backfill.resumeAt(from, watermark, checkpointedItems);
+    backfill.resumeAt(from, watermarks, checkpointedItems);
   }
 
   private Step checkpoint() {
@@ -176,11 +188,16 @@ final class BackfillJobHandler implements JobHandler {
       checkpointedItems = backfill.itemsScanned();
     }
     EntryKey from = backfill.nextKey();
+    List<Long> watermarks = backfill.watermarks();
     return new Step.More(
         from == null
             ? Bytes.EMPTY
             : Checkpoint.CODEC.encode(
-                new Checkpoint(from, backfill.watermark(), checkpointedItems)));
+                new Checkpoint(
+                    from,
+                    watermarks.get(0),
+                    checkpointedItems,
+                    watermarks.subList(1, watermarks.size()))));
   }
 
   /** Returns whether only the activation of the index remains. */
@@ -215,7 +232,7 @@ final class BackfillJobHandler implements JobHandler {
       if (complete) {
         return activate();
       }
-      IndexBackfill.Step step = backfill.step();
+      IndexBackfill.Step step = backfill.step(isAlone());
       if (step == IndexBackfill.Step.OBSOLETE) {
         return new Step.Done(OBSOLETE);
       }
@@ -234,6 +251,11 @@ final class BackfillJobHandler implements JobHandler {
   public List<String> yieldsTo() {
     // Resting would let the writers get further ahead.
     return backfill.isFollowingWriters() ? List.of() : List.of(payload.instance());
+  }
+
+  private boolean isAlone() {
+    return !backends.isShared(payload.instance())
+        || !new Metadata(tables.registry()).call(CoordinationStore::hasOtherServers);
   }
 
   /** Has the table measured in the background. A later step picks up the result. */

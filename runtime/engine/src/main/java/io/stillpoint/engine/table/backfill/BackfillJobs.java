@@ -19,14 +19,15 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * Runs index backfills as jobs in the {@code index-build} queue.
  *
- * <p>Any server of the cluster can run a job. Each step processes one page and counts against the
- * instance's bulkhead like a request, so many backfills can share a few threads. The table
+ * <p>Any server of the cluster can run a job. Each step processes a few pages and counts against
+ * the instance's bulkhead like a request, so many backfills can share a few threads. The table
  * definition is authoritative: a job ends if its index no longer needs a backfill. Thread-safe.
  */
 public final class BackfillJobs implements JobKind, AutoCloseable {
@@ -61,7 +62,11 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
     this.sizes = sizes;
     this.monitor = monitor;
     this.runner =
-        new JobRunner(monitor, this, new Scheduler(backends.clock(), "index-build", 2), lease);
+        new JobRunner(
+            monitor,
+            this,
+            new Scheduler(backends.clock(), "index-build", Threads.forBackgroundWork()),
+            lease);
   }
 
   /** Submits a backfill unless one is already queued or running. Does not block. */

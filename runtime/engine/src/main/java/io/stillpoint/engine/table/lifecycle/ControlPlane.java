@@ -12,10 +12,11 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
 import io.stillpoint.engine.table.recovery.TimelineMonitor;
-import io.stillpoint.engine.table.ttl.ExpiryJobs;
+import io.stillpoint.engine.table.ttl.ExpiryService;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
@@ -71,7 +72,8 @@ public final class ControlPlane implements AutoCloseable {
 
   private final TableLifecycle lifecycle;
   private final BackfillJobs backfills;
-  private final ExpiryJobs expiry;
+  private final TableWatcher watcher;
+  private final ExpiryService expiry;
   private final TransitionScheduler transitions;
   private final TableSizes sizes;
   private final ChangeLogs changeLogs;
@@ -126,11 +128,12 @@ public final class ControlPlane implements AutoCloseable {
     this.lifecycle = lifecycle;
     this.sizes = new TableSizes(backends, measurements);
     this.backfills = new BackfillJobs(backends, tables, sizes, jobs, lease);
-    this.expiry = new ExpiryJobs(backends, tables, jobs, lease);
+    this.watcher = new TableWatcher(backends, tables);
+    this.expiry = new ExpiryService(backends, tables, watcher, jobs);
     this.transitions =
         new TransitionScheduler(
-            backends, tables, backfills, expiry, workers, lifecycle.listeners());
-    this.changeLogs = new ChangeLogs(backends, tables);
+            backends, tables, backfills, watcher, workers, lifecycle.listeners());
+    this.changeLogs = new ChangeLogs(backends, tables, watcher);
 
     this.restores = new RestoreMonitor(backends, registry, tables);
     this.timelines = new TimelineMonitor(backends, registry.timelines());
@@ -149,6 +152,10 @@ public final class ControlPlane implements AutoCloseable {
 
   public TransitionScheduler transitions() {
     return transitions;
+  }
+
+  public TableWatcher watcher() {
+    return watcher;
   }
 
   public ChangeLogs changeLogs() {
@@ -171,6 +178,7 @@ public final class ControlPlane implements AutoCloseable {
     lifecycle.close();
     transitions.close();
 
+    watcher.close();
     changeLogs.close();
     restores.close();
     backfills.close();
@@ -182,7 +190,6 @@ public final class ControlPlane implements AutoCloseable {
     LOG.debug("Instance '{}' was added, changed or removed", instance);
     wake("instance");
     backfills.wake();
-    expiry.wake();
     restores.wake();
   }
 

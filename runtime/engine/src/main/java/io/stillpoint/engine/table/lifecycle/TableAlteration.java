@@ -190,7 +190,8 @@ final class TableAlteration {
       // A stream is named after the time of planning, so planning again has renamed it. Keep the
       // accepted streams, because the response has given the client their ARN.
       ChangeLogSettings accepted = ChangeLogSettings.of(intent.definition());
-      return next.with(ChangeLogSettings.SETTING, accepted.withFloor(log.floor()));
+      return next.with(
+          ChangeLogSettings.SETTING, accepted.withFloor(log.floor()).withPins(log.pins()));
     } catch (ServiceException e) {
       if (e.type() == ErrorType.RESOURCE_IN_USE || e.type() == ErrorType.LIMIT_EXCEEDED) {
         // The other change must finish first.

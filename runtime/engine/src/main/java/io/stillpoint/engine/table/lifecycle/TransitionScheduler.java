@@ -9,9 +9,10 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
-import io.stillpoint.engine.table.ttl.ExpiryJobs;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.IndexStatus;
@@ -42,7 +43,7 @@ public final class TransitionScheduler {
   private final BackendDirectory backends;
   private final TableDirectory tables;
   private final BackfillJobs backfills;
-  private final ExpiryJobs expiry;
+  private final TableWatcher watcher;
 
   private final Scheduler scheduler;
 
@@ -70,13 +71,13 @@ public final class TransitionScheduler {
       BackendDirectory backends,
       TableDirectory tables,
       BackfillJobs backfills,
-      ExpiryJobs expiry,
+      TableWatcher watcher,
       Scheduler scheduler,
       TableListener listener) {
     this.backends = backends;
     this.tables = tables;
     this.backfills = backfills;
-    this.expiry = expiry;
+    this.watcher = watcher;
     this.scheduler = scheduler;
     this.listener = listener;
     this.slow = new SlowWork<>(backends.clock());
@@ -84,10 +85,17 @@ public final class TransitionScheduler {
 
   /** Schedules the transition and the jobs that a table's definition calls for. Does not block. */
   public void watch(String instance, StoredTable table) {
-    if (table.state() != TableState.LIVE) {
+    LocatedTable copy = LocatedTable.of(instance, table);
+    watcher.onDefinition(copy);
+    scheduleWork(copy);
+  }
+
+  private void scheduleWork(LocatedTable copy) {
+    if (copy.stored().state() != TableState.LIVE) {
       return;
     }
-    TableDefinition definition = TableDocument.decode(table.document());
+    String instance = copy.instance();
+    TableDefinition definition = copy.definition();
     if (definition.status() == TableStatus.DELETING) {
       return;
     }
@@ -98,11 +106,8 @@ public final class TransitionScheduler {
     }
     listener.onDefinition(definition);
     TimeToLive ttl = definition.setting(TimeToLive.SETTING).orElse(null);
-    if (ttl != null && !definition.isMigrating()) {
-      if (ttl.backfilling()) {
-        backfills.start(instance, definition, ttl);
-      }
-      expiry.start(definition, ttl);
+    if (ttl != null && ttl.backfilling() && !definition.isMigrating()) {
+      backfills.start(instance, definition, ttl);
     }
     if (definition.dueAt() != null) {
       pending.merge(
@@ -119,7 +124,7 @@ public final class TransitionScheduler {
   }
 
   /**
-   * Calls {@link #watch} for every table of an instance. Blocks.
+   * Schedules the transitions and jobs of every table of an instance. Blocks.
    *
    * @throws StorageException if the instance cannot list its tables
    */
@@ -128,7 +133,12 @@ public final class TransitionScheduler {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       stored = lease.service().tables(Deadline.after(TIMEOUT));
     }
-    stored.forEach(table -> watch(instance, table));
+    tables
+        .registry()
+        .definitions()
+        .decodeAll(instance, stored)
+        .values()
+        .forEach(this::scheduleWork);
   }
 
   private void schedule(String instance, TableId table, Duration delay) {

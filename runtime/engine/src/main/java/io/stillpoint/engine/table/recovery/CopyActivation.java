@@ -21,6 +21,7 @@ import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.format.table.TimeToLive;
+import java.util.Map;
 
 /**
  * Makes the copy that an operator has chosen serve its table. Deletes no items. If it is
@@ -78,7 +79,8 @@ public record CopyActivation(
       new ChangeLog(writable, lease.service(), TableData::defaultDeadline).discard();
     }
     return definition.with(
-        ChangeLogSettings.SETTING, log.withStreamReplaced(backends.clock().instant()));
+        ChangeLogSettings.SETTING,
+        log.withStreamReplaced(backends.clock().instant()).withPins(Map.of()));
   }
 
   private static TableDefinition withBackfills(TableDefinition table) {

@@ -97,7 +97,7 @@ public final class Inventory {
   private boolean addCopies(String instance, Map<TableId, List<LocatedTable>> copies) {
     try {
       backends.unleased(instance).tables(Deadline.after(INSTANCE_TIMEOUT)).stream()
-          .map(stored -> LocatedTable.of(instance, stored))
+          .map(stored -> registry.definitions().decode(instance, stored))
           .filter(copy -> copy.isLive() || copy.isSealed())
           .forEach(
               copy ->

@@ -141,8 +141,8 @@ final class SwapReporter {
     return member.phase() == SwapPhase.COPYING
             && progress.total > 0
             && progress.done > 2 * progress.total
-        ? "The copy has passed twice the table's estimated size. It cannot end while clients"
-            + " append items faster than it copies them."
+        ? "The copy has passed twice the table's estimated size. Clients are appending items,"
+            + " which it leaves to the catch-up."
         : "";
   }
 

@@ -241,7 +241,9 @@ final class TableMover {
   private void verify(SwappedTable table, Deadline until) {
     SwapProgress progress = table.progress;
     TableDefinition definition = table.source().definition();
-    Comparison comparison = new Comparison(table.sourceData(), table.targetData());
+    Comparison comparison =
+        new Comparison(
+            table.sourceData(), table.targetData(), requireNonNull(pass)::needsReplication);
     progress.total =
         progress.items * (1 + definition.indexes().size()) * comparison.scansPerSpace();
     Cursor start = progress.cursor;

@@ -15,6 +15,9 @@ import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.item.write.ExpireAction;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.LocalJob;
+import io.stillpoint.engine.job.NextRun;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.entry.ItemEntry;
@@ -26,11 +29,11 @@ import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.BatchSizer;
 import io.stillpoint.support.concurrent.Stages;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,14 +69,13 @@ final class ExpirySweep {
   private final ExpiryTarget target;
   private final TableRef ref;
   private final EngineClock clock;
+  private final ClockCheck clockCheck;
 
   /** The ranges that the current pass has yet to read; empty between passes. */
   private final Deque<KeyRange.OfPartition> remaining = new ArrayDeque<>();
 
   private boolean passFailed;
-  private volatile Bytes position;
-  private volatile String problem = "";
-  private final AtomicLong processed = new AtomicLong();
+  private long processed;
   private int idlePasses;
 
   /** The epoch second at which the recent times of the next pass begin. */
@@ -94,9 +96,9 @@ final class ExpirySweep {
       BatchSizers sizers,
       ExpiryTarget target,
       EngineClock clock,
-      Bytes position) {
+      ClockCheck clockCheck) {
+    this.clockCheck = clockCheck;
     this.sizers = sizers;
-    this.position = position;
     this.access = access;
     this.writer = writer;
     this.target = target;
@@ -106,54 +108,78 @@ final class ExpirySweep {
     this.recentFrom = clock.instant().minus(Duration.ofHours(1)).getEpochSecond();
   }
 
-  /** Returns a value that changes with each deleted batch and each complete pass. Thread-safe. */
-  Bytes position() {
-    return position;
+  ExpiryTarget target() {
+    return target;
   }
 
-  /** Returns why a read has failed since the position last changed, or empty. Thread-safe. */
-  String problem() {
-    return problem;
-  }
-
-  /** Returns the number of due entries that this sweep has processed. Thread-safe. */
-  long processed() {
-    return processed.get();
-  }
-
-  private void advance() {
-    problem = "";
-    position = Bytes.utf8(UUID.randomUUID().toString());
-  }
-
-  /** Deletes at most one batch of items, and returns the time to wait before the next step. */
-  Duration step(TableHandle handle) {
+  /**
+   * Deletes at most one batch of items.
+   *
+   * @param idle whether nobody writes to the table, so that it is worth finding its next expiry
+   * @param job receives the progress, and the failures that do not end the step
+   */
+  NextRun step(TableHandle handle, boolean idle, LocalJob job) {
     TableDefinition table = handle.definition();
     BatchSizer reads = sizers.get(handle.instance(), handle.id(), "read expired", MAX_BATCH_ITEMS);
     BatchSizer deletes = sizers.get(handle.instance(), handle.id(), "expire", MAX_BATCH_ITEMS);
     long now = clock.instant().getEpochSecond();
     if (remaining.isEmpty()) {
-      startPass(now, table.setting(TimeToLive.SETTING).orElseThrow().backfilling());
+      boolean backfilling = table.setting(TimeToLive.SETTING).orElseThrow().backfilling();
+      Duration sleep = idle && !backfilling && !passFailed ? untilNextExpiry(now) : Duration.ZERO;
+      if (!sleep.isZero()) {
+        idlePasses = 0;
+        return NextRun.caughtUp(PAUSE.delay(0), sleep);
+      }
+      startPass(now, backfilling);
     }
     KeyRange.OfPartition range = remaining.remove();
     long start = System.nanoTime();
-    List<Entry> batch = limitBySize(read(range, reads, Math.min(reads.size(), deletes.size())));
+    List<Entry> batch =
+        limitBySize(read(range, reads, Math.min(reads.size(), deletes.size()), job));
     if (range.sorts().equals(history)) {
       long pauseNanos = HISTORY_PAUSE_FACTOR * (System.nanoTime() - start);
       historyDue = clock.after(historyDue.remaining().plusNanos(pauseNanos));
     }
     if (!batch.isEmpty()) {
-      deletes.run(batch.size(), () -> expire(table.key(), batch, now));
-      processed.addAndGet(batch.size());
-      advance();
+      try {
+        clockCheck.requirePlausible(Instant.ofEpochSecond(now));
+        deletes.run(batch.size(), () -> expire(table.key(), batch, now));
+      } catch (RuntimeException e) {
+        passFailed = true;
+        throw e;
+      }
+      processed += batch.size();
+      job.report(new JobHandler.Work(processed, 0), 0);
+      job.heartbeat();
       // The range may have more entries. Its rest waits behind the other ranges.
       Bytes last = batch.get(batch.size() - 1).key().sort();
       remaining.add(new KeyRange.OfPartition(range.partition(), range.sorts().after(last), false));
     }
     if (remaining.isEmpty() && !passFailed) {
-      advance();
+      job.heartbeat();
     }
-    return remaining.isEmpty() ? PAUSE.delay(idlePasses++) : Duration.ZERO;
+    return NextRun.after(remaining.isEmpty() ? PAUSE.delay(idlePasses++) : Duration.ZERO);
+  }
+
+  /** Returns how long the sweep has nothing to do, which is zero if it cannot tell. */
+  private Duration untilNextExpiry(long now) {
+    boolean withHistory = historyDue.hasPassed();
+    long from =
+        withHistory
+            ? now - ExpiryIndex.MAX_AGE_SECONDS
+            : Math.min(recentFrom, now - OVERLAP_SECONDS);
+    long next = withHistory ? Long.MAX_VALUE : now + historyDue.remaining().toSeconds() + 1;
+    try {
+      for (int shard = 0; shard < ExpiryIndex.SHARDS && next > now; shard++) {
+        for (Entry first : read(ExpiryIndex.range(shard, from, next), 1, true)) {
+          next = ExpiryIndex.expiryOf(first);
+        }
+      }
+    } catch (TransientException e) {
+      // A pass reads the recent times apart from the history, and reports a failure.
+      return Duration.ZERO;
+    }
+    return Duration.ofSeconds(Math.max(0, next - now));
   }
 
   private void startPass(long now, boolean backfilling) {
@@ -170,40 +196,46 @@ final class ExpirySweep {
   }
 
   private void addRanges(long from, long to) {
-    for (int shard = 0; shard < ExpiryIndex.SHARDS; shard++) {
-      remaining.add(ExpiryIndex.range(shard, from, to));
+    int first = ThreadLocalRandom.current().nextInt(0, ExpiryIndex.SHARDS);
+    for (int i = 0; i < ExpiryIndex.SHARDS; i++) {
+      remaining.add(ExpiryIndex.range((first + i) % ExpiryIndex.SHARDS, from, to));
     }
   }
 
-  private List<Entry> read(KeyRange range, BatchSizer reads, int limit) {
-    Deadline deadline = Deadline.after(TIMEOUT);
+  private List<Entry> read(KeyRange range, BatchSizer reads, int limit, LocalJob job) {
     try {
-      return reads.call(
-          limit,
-          () ->
-              access.withTableBlocking(
-                  target.account(),
-                  ref,
-                  deadline,
-                  (table, storage) ->
-                      target.isIn(table)
-                          ? Stages.await(storage.range(request(table, range, limit), deadline))
-                              .entries()
-                          : List.<Entry>of()));
+      return reads.call(limit, () -> read(range, limit, false));
     } catch (TransientException e) {
       LOG.info(
           "Cannot read part of the expiry index of '{}'; a later pass will retry: {}",
           target.name(),
           e.getMessage());
       passFailed = true;
-      problem = "Cannot read the expiry index: " + e.getMessage();
+      job.reportProblem("Cannot read the expiry index: " + e.getMessage());
       return List.of();
     }
   }
 
-  private RangeRequest request(TableHandle table, KeyRange range, int limit) {
-    return new RangeRequest(
-        table.at(), target.space(), range, limit, MAX_BATCH_BYTES, Fetch.VALUES, false);
+  private List<Entry> read(KeyRange range, int limit, boolean consistent) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    return access.withTableBlocking(
+        target.account(),
+        ref,
+        deadline,
+        (table, storage) -> {
+          RangeRequest request =
+              new RangeRequest(
+                  table.at(),
+                  target.space(),
+                  range,
+                  limit,
+                  MAX_BATCH_BYTES,
+                  Fetch.VALUES,
+                  consistent);
+          return target.isIn(table)
+              ? Stages.await(storage.range(request, deadline)).entries()
+              : List.<Entry>of();
+        });
   }
 
   private static List<Entry> limitBySize(List<Entry> entries) {

@@ -30,6 +30,7 @@ import io.stillpoint.engine.changelog.stream.Shard;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
+import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.OutboxKey;
 import io.stillpoint.format.entry.WriteTimes;
@@ -134,7 +135,7 @@ class ChangeLogTest {
 
   @Test
   void movesLateCommitAboveWatermark() {
-    beforeNextCommit(() -> sequencer.heartbeat(log));
+    beforeNextCommit(() -> sequencer.advanceTime(log, Instant.EPOCH));
     put("a", 1);
     long watermark = log.head().time();
     assertEquals(watermark, records().get(0).time(), "[DDB-6/watermark]");
@@ -178,7 +179,7 @@ class ChangeLogTest {
   void keepsMarkBelowBacklog() {
     put("a", 1);
     clockOffset = Duration.ofHours(25);
-    sequencer.heartbeat(log);
+    sequencer.advanceTime(log, Instant.EPOCH);
     putHundreds(7);
     assertTrue(sequencer.trim(log));
     reload();
@@ -266,7 +267,8 @@ class ChangeLogTest {
           }
         };
     assertEquals(1_000, crossed.get());
-    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables)) {
+    try (TableWatcher watcher = new TableWatcher(server.backends, server.tables);
+        ChangeLogs logs = new ChangeLogs(server.backends, server.tables, watcher)) {
       server.clock.advanceUntil(
           "[DDB-6/poll-cost] a poll crosses no deleted entry",
           () -> !logs.lags().isEmpty() && crossed.get() == 0);
@@ -284,7 +286,8 @@ class ChangeLogTest {
         (real, batch, deadline) -> {
           throw new TransientException("the disk is full");
         };
-    try (ChangeLogs logs = new ChangeLogs(server.backends, server.tables)) {
+    try (TableWatcher watcher = new TableWatcher(server.backends, server.tables);
+        ChangeLogs logs = new ChangeLogs(server.backends, server.tables, watcher)) {
       server.clock.advanceUntil("the log is found", () -> !logs.lags().isEmpty());
       server.clock.advance(Duration.ofMinutes(2));
       server.clock.advanceUntil(
@@ -356,7 +359,7 @@ class ChangeLogTest {
   void startsLargeBacklogWithSmallPassAndGivesDistinctPositions() {
     // Passes that find nothing are quick, but say nothing about large ones.
     for (int i = 0; i < 3; i++) {
-      sequencer.heartbeat(log);
+      sequencer.advanceTime(log, Instant.EPOCH);
     }
     putHundreds(1);
     Entry template = entries(Spaces.PENDING).get(0);
@@ -379,7 +382,7 @@ class ChangeLogTest {
       backlog.add(new Entry(new OutboxKey(id, 0, 1).encode(), id, small.encode()));
     }
     load(Spaces.PENDING, backlog);
-    sequencer.heartbeat(log);
+    sequencer.advanceTime(log, Instant.EPOCH);
     assertEquals(1, log.head().next() - log.head().first(), "[DDB-6/pass-size] one chunk");
     assertEquals(2_100, records().stream().map(LogRecord::position).distinct().count());
   }
@@ -445,7 +448,7 @@ class ChangeLogTest {
       sequencer.catchUp(log, deadline());
     }
     clockOffset = Duration.ofHours(25);
-    sequencer.heartbeat(log);
+    sequencer.advanceTime(log, Instant.EPOCH);
     delete("a");
     sequencer.catchUp(log, deadline());
     trimAll();
@@ -468,7 +471,7 @@ class ChangeLogTest {
   /** Leaves an empty log whose mark is a day ahead of the writers' clock. */
   private void trimAllOneDayLater() {
     clockOffset = Duration.ofHours(25);
-    sequencer.heartbeat(log);
+    sequencer.advanceTime(log, Instant.EPOCH);
     trimAll();
     assertEquals(List.of(), events());
   }

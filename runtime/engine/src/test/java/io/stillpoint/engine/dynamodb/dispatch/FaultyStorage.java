@@ -18,6 +18,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.List;
@@ -89,6 +90,10 @@ final class FaultyStorage implements StorageEngine {
 
   @Override
   public CompletionStage<CommitOutcome> commit(Batch batch, Deadline deadline) {
+    if (batch.tables().get(0).table().equals(SystemTables.STAMPS.id())) {
+      // The hooks are for the write that follows this notice.
+      return real.commit(batch, deadline);
+    }
     boolean checksOnly =
         batch.changes().stream().allMatch(change -> change.kind() == Change.Kind.CHECK);
     Commit commit = checksOnly ? onCheck : onCommit;

@@ -441,6 +441,14 @@ class WriteCombiningTest {
         storage.alter(
             table.id(), table.revision(), TableDocument.encode(next), next.spaces(), deadline());
     server.route(table, Server.INSTANCE);
+    // Writes that wait for the table's first notice reach their queue in any order.
+    Stages.await(
+        new TableAccess(server.backends, server.tables)
+            .writeTable(
+                table.account(),
+                TableRef.of(table.name()),
+                deadline(),
+                (handle, leased) -> Stages.completed(true)));
   }
 
   private ChangeLog log() {

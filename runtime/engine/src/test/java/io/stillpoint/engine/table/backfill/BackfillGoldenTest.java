@@ -7,6 +7,7 @@ import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 
 import io.stillpoint.engine.table.backfill.BackfillJobHandler.Checkpoint;
 import io.stillpoint.engine.table.backfill.BackfillJobHandler.Payload;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,10 +25,15 @@ class BackfillGoldenTest {
 
   @Test
   void checkpoint() {
-    assertSameBytes("backfill-checkpoint.json", new Checkpoint(KEY, 6L, null), Checkpoint.CODEC);
+    assertSameBytes(
+        "backfill-checkpoint.parallel.json",
+        new Checkpoint(KEY, 6L, 7L, List.of(5L, 0L)),
+        Checkpoint.CODEC);
+    assertSameBytes(
+        "backfill-checkpoint.json", new Checkpoint(KEY, 6L, null, null), Checkpoint.CODEC);
     assertReads(
         "backfill-checkpoint.earlier.json",
-        new Checkpoint(KEY, null, null),
+        new Checkpoint(KEY, null, null, null),
         Checkpoint.CODEC::decode);
   }
 }

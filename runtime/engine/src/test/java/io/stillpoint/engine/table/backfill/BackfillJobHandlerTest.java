@@ -13,10 +13,13 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.job.transfer.Watermark;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.entry.ItemEntry;
@@ -190,10 +193,22 @@ class BackfillJobHandlerTest {
     start();
     BackfillJobHandler next =
         resume(assertInstanceOf(JobHandler.Step.More.class, first).progress());
-    assertEquals(25, next.work().done());
+    long resumedAt = next.work().done();
+    assertTrue(resumedAt >= 25 && resumedAt < ITEMS, "the first step has read some pages");
     next.step();
-    assertTrue(next.work().done() > 25, "the first page is not read again");
+    assertTrue(next.work().done() > resumedAt, "the first pages are not read again");
     finish(next);
     assertEquals(ITEMS, next.work().done());
+  }
+
+  @Test
+  void restartsAlthoughAnotherWriterHasGoneOnAfterRestore() throws IOException {
+    Bytes progress =
+        assertInstanceOf(JobHandler.Step.More.class, resume(Bytes.EMPTY).step()).progress();
+    restoreBackup();
+    StoredTable stored = far.storage().describe(table, TestEngine.deadline()).orElseThrow();
+    Watermark other = IndexSink.readWatermarks(far.storage(), stored.at(), INDEX).get(1);
+    new TableData(backends, LocatedTable.of("far", stored)).commit(List.of(other.raiseTo(1_000)));
+    finish(resume(progress));
   }
 }

@@ -307,7 +307,7 @@ class IndexBackfillTest {
       IndexBackfill.Step step;
       IndexBackfill build = start(threadRandom, index, null);
       do {
-        step = build.step();
+        step = build.step(true);
         if (threadRandom.nextInt(3) == 0) {
           // Simulate a server restart.
           build = start(threadRandom, index, build.nextKey());
@@ -320,7 +320,7 @@ class IndexBackfillTest {
     private IndexBackfill start(Random threadRandom, IndexDefinition index, EntryKey from) {
       IndexBackfill backfill =
           new IndexBackfill(backends, "local", table, index.space(), 2 + threadRandom.nextInt(4));
-      backfill.resumeAt(from, 0, 0);
+      backfill.resumeAt(from, List.of(), 0);
       return backfill;
     }
 

@@ -226,7 +226,7 @@ class TableLifecycleTest {
               engine.backends,
               engine.tables,
               engine.control.backfills(),
-              /* expiry= */ null,
+              engine.control.watcher(),
               scheduler,
               new TableListeners());
       transitions.recover("local");

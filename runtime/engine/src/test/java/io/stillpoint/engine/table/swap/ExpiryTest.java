@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.item.write.Commits;
+import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -193,12 +194,8 @@ class ExpiryTest {
     server.clock.advanceUntil(
         "the job has ended",
         () ->
-            instances
-                .get("local")
-                .coordination()
-                .jobs()
-                .unfinished("ttl", 1, Deadline.after(SwapServer.TIMEOUT))
-                .isEmpty());
+            new JobAdmin(server.monitor)
+                .list().stream().noneMatch(job -> job.kind().equals("ttl")));
     assertNotEquals("{}", server.get(TABLE, 1));
     assertFalse(server.stored("left", TABLE).spaces().contains(EXPIRY_INDEX));
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.testing.TestBackend;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -161,11 +163,13 @@ class SwapThrottlingTest {
   }
 
   @Test
-  void saysWhyTheCopyDoesNotEnd() {
+  void completesWhenWritersAppendAheadOfTheCopy() {
     start(
         entries -> {
-          problems.add(server.status("Music").problem());
-          int appended = hasReported("twice the table's estimated size") ? 0 : entries * 10;
+          int appended =
+              server.status("Music").phase().equals(Optional.of(SwapPhase.COPYING))
+                  ? entries * 10
+                  : 0;
           for (int i = 0; i < appended; i++) {
             // The last partition, which the scan cannot leave.
             server.put("Music", 7 * (SwapServer.ITEMS + next.getAndIncrement()) + 6, "appended");
@@ -174,7 +178,8 @@ class SwapThrottlingTest {
         () -> {});
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
     assertEquals("", server.awaitState("Music", "CUT_OVER").problem());
-    assertTrue(hasReported("twice the table's estimated size"), problems::toString);
+    assertEquals(
+        SwapServer.ITEMS + next.get(), server.dump("right", "Music", SwapServer.INDEX).size());
   }
 
   @Test

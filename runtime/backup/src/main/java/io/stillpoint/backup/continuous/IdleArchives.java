@@ -1,0 +1,99 @@
+package io.stillpoint.backup.continuous;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.job.TablePoller;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Advances the latest restorable time of the tables whose archivers sleep, with one write to the
+ * store for all of them. Each beat also checks one archive in turn, which soon reveals a store that
+ * has been emptied, replaced or unmounted.
+ */
+final class IdleArchives {
+  private final ArchiverContext context;
+  private final TablePoller<Archiver> poller;
+  private int beats;
+  private volatile String problem = "";
+
+  IdleArchives(ArchiverContext context, TablePoller<Archiver> poller) {
+    this.context = context;
+    this.poller = poller;
+  }
+
+  /** Returns why the last beat failed, or an empty string. Thread-safe. */
+  String problem() {
+    return problem;
+  }
+
+  /** Publishes what the last surveys have found. Blocks. Calls must not overlap. */
+  void beat() {
+    List<Idle> idle = new ArrayList<>();
+    for (TablePoller.Status<Archiver> status : poller.status()) {
+      if (status.asleep()) {
+        status
+            .task()
+            .completeArchiveOf(status.copy())
+            .ifPresent(archive -> idle.add(new Idle(archive, status.idleAt())));
+      }
+    }
+    try {
+      if (!idle.isEmpty()) {
+        publish(idle);
+      }
+      problem = "";
+    } catch (BackupException | StorageException | ServiceException e) {
+      problem = Throwables.message(e);
+    }
+  }
+
+  /** An archive that has every write that was acknowledged before a time. */
+  private record Idle(Archive archive, Instant time) {
+    Heartbeat.Claim claim() {
+      return new Heartbeat.Claim(archive.version(), time.truncatedTo(ChronoUnit.MILLIS));
+    }
+  }
+
+  private void publish(List<Idle> idle) {
+    BackupStore store = context.stores().store();
+    context.ownerCheck().accept(store);
+    if (!isStored(idle.get(Math.floorMod(beats++, idle.size())).archive(), store)) {
+      poller.wakeAll();
+      return;
+    }
+    idle.stream()
+        .collect(
+            Collectors.groupingBy(
+                each -> each.archive().deployment().orElseThrow(),
+                Collectors.toMap(each -> each.archive().folder(), Idle::claim)))
+        .forEach((deployment, claims) -> context.heartbeats().publish(store, deployment, claims));
+    // Another server's clock is wrong, and only passes record that.
+    idle.stream()
+        .map(Idle::archive)
+        .filter(context.heartbeats()::isAhead)
+        .forEach(archive -> poller.wake(archive.table().id()));
+  }
+
+  /** Returns whether the store still has an archive, with a plausible time. */
+  private boolean isStored(Archive archive, BackupStore store) {
+    try {
+      return Archive.load(store, archive.folder())
+          .filter(
+              stored ->
+                  stored.version() >= archive.version() && !context.heartbeats().isAhead(stored))
+          .isPresent();
+    } catch (BackupException e) {
+      if (e.isRetryable()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.stillpoint.engine.table.ttl;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.catalog.TableAccess;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.item.write.ItemWriter;
+import io.stillpoint.engine.item.write.WriteCommitter;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.LocalJob;
+import io.stillpoint.engine.job.NextRun;
+import io.stillpoint.engine.job.TablePoller;
+import io.stillpoint.engine.job.TableWatcher;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.format.table.TimeToLive;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Threads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs an {@link ExpirySweep} for each table that has TTL enabled, while the table is written to or
+ * has expired items. A sweep counts against its instance's bulkhead like a request, and operators
+ * see it as a job unless it sleeps.
+ *
+ * <p>Every server sweeps. Each deletion is conditional, and each sweep takes the shards in an order
+ * of its own, so the servers mostly share the work. Thread-safe.
+ */
+public final class ExpiryService implements AutoCloseable {
+  private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
+
+  private final BackendDirectory backends;
+  private final TableDirectory tables;
+  private final JobMonitor monitor;
+  private final TableAccess access;
+  private final ItemWriter writer;
+  private final ClockCheck clockCheck;
+  private final TablePoller<Task> poller;
+  private final Supplier<List<LocalJob>> jobs = this::jobs;
+
+  /**
+   * Runs the blocking steps of deletions. A sweep waits for its deletion, which bounds the threads.
+   */
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(Threads.numberedFactory("stillpoint-ttl-write"));
+
+  /** Starts the service without accessing a database. */
+  public ExpiryService(
+      BackendDirectory backends, TableDirectory tables, TableWatcher watcher, JobMonitor monitor) {
+    this.backends = backends;
+    this.tables = tables;
+    this.monitor = monitor;
+    access = new TableAccess(backends, tables, workers);
+    writer = new ItemWriter(access, new WriteCommitter(workers));
+    clockCheck = new ClockCheck(tables.registry());
+    poller = watcher.newPoller("ttl", ExpiryService::expiresItems, Task::new);
+    monitor.addSource(jobs);
+  }
+
+  private static boolean expiresItems(TableDefinition table) {
+    return table.setting(TimeToLive.SETTING).isPresent()
+        && !table.isMigrating()
+        && table.status() != TableStatus.DELETING;
+  }
+
+  private List<LocalJob> jobs() {
+    return poller.status().stream()
+        .flatMap(status -> Stream.ofNullable(status.task().job))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    monitor.removeSource(jobs);
+    poller.close();
+    workers.shutdownNow();
+  }
+
+  private final class Task implements TablePoller.Task {
+    private ExpirySweep sweep;
+
+    /** Null while the sweep has nothing to do. */
+    private volatile @Nullable LocalJob job;
+
+    Task(TableDefinition table) {
+      sweep = newSweep(ExpiryTarget.of(table));
+    }
+
+    private ExpirySweep newSweep(ExpiryTarget target) {
+      return new ExpirySweep(
+          access, writer, backends.batchSizers(), target, backends.clock(), clockCheck);
+    }
+
+    @Override
+    public NextRun run(TableHandle copy, boolean idle) {
+      ExpiryTarget target = ExpiryTarget.of(copy.definition());
+      if (!sweep.target().equals(target)) {
+        // TTL was disabled and enabled again.
+        sweep = newSweep(target);
+      }
+      LocalJob shown = Objects.requireNonNullElseGet(job, () -> newJob(target));
+      job = shown;
+      try {
+        NextRun next = step(open(target), idle, shown);
+        if (next.whileIdle() != null) {
+          job = null;
+        }
+        return next;
+      } catch (RuntimeException e) {
+        shown.reportProblem(Throwables.message(e));
+        throw e;
+      }
+    }
+
+    private LocalJob newJob(ExpiryTarget target) {
+      return LocalJob.continuous(
+          backends.clock(),
+          new LocalJob.Subject("ttl", "TTL deletion", target.account(), target.name()),
+          "To end it, disable TTL.");
+    }
+
+    private TableHandle open(ExpiryTarget target) {
+      Deadline deadline = TableData.defaultDeadline();
+      TableHandle cached = tables.open(target.account(), target.name(), deadline);
+      // Another server may have enabled TTL since this one cached the definition.
+      return Optional.of(target.isIn(cached) ? cached : tables.reopen(cached, deadline))
+          .filter(target::isIn)
+          .orElseThrow(TableDirectory::notFound);
+    }
+
+    private NextRun step(TableHandle table, boolean idle, LocalJob shown) {
+      Bulkhead bulkhead = backends.bulkhead(table.instance());
+      if (backends.suspensions().find(table.instance()) != null || !bulkhead.tryEnter()) {
+        return NextRun.after(THROTTLE_DELAY);
+      }
+      try {
+        long start = backends.clock().nanoTime();
+        NextRun next = sweep.step(table, idle, shown);
+        Duration work = Duration.ofNanos(backends.clock().nanoTime() - start);
+        Duration rest = backends.budget().restAfter(work, List.of(table.instance()));
+        return new NextRun(next.whileWritten().plus(rest), next.whileIdle());
+      } finally {
+        bulkhead.exit();
+      }
+    }
+  }
+}

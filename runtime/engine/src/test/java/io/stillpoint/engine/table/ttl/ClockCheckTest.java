@@ -1,0 +1,50 @@
+package io.stillpoint.engine.table.ttl;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.ServerDetails;
+import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.TestBackend;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the check that precedes each deletion of expired items. */
+@Tag("DDB-6")
+class ClockCheckTest {
+  @Test
+  void rejectsTimeFarAheadOfAllOtherServers() {
+    try (TestBackend backend = TestBackend.inMemory()) {
+      CoordinationStore shared =
+          (CoordinationStore)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(),
+                  new Class<?>[] {CoordinationStore.class},
+                  (proxy, method, arguments) ->
+                      method.getName().equals("hasOtherServers")
+                          ? true
+                          : method.invoke(backend.coordination(), arguments));
+      BackendDirectory backends = new BackendDirectory(true);
+      backends.services().addStorage(backend.storage(), TestEngine.properties("local"));
+      backends.services().addCoordination(shared, TestEngine.properties("local"));
+      NameRegistry registry = NameRegistry.on(backends, () -> "local");
+      Instant now = Instant.now();
+      ServerDetails details = new ServerDetails("", "", "", Map.of(), "", List.of(), List.of());
+      registry
+          .servers()
+          .put(new ServerRegistry.Report("other", now, null, details), TestEngine.deadline());
+      ClockCheck check = new ClockCheck(registry);
+      check.requirePlausible(now.plusSeconds(60));
+      assertThrows(TransientException.class, () -> check.requirePlausible(now.plusSeconds(3_600)));
+      backends.close();
+    }
+  }
+}
