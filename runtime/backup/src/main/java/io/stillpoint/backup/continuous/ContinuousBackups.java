@@ -296,7 +296,7 @@ public final class ContinuousBackups implements AutoCloseable {
         archiver
             .task()
             .published()
-            .map(heartbeats::extend)
+            .map(heartbeats::lastKnown)
             .flatMap(archive -> archive.window(now))
             .map(RecoveryWindow::latest)
             .orElse(Instant.ofEpochMilli(ChangeLogSettings.of(archiver.table()).recoveryId()));

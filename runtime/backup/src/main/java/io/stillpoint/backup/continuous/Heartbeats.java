@@ -49,9 +49,22 @@ final class Heartbeats {
     return extend(archive);
   }
 
+  /**
+   * Like {@link #extend(Archive)}, but only for monitoring: the claim may be for a later manifest,
+   * which another server has published while this one's archiver slept.
+   */
+  Archive lastKnown(Archive archive) {
+    return archive
+        .deployment()
+        .map(known::get)
+        .map(last -> last.heartbeat().claims().get(archive.folder()))
+        .map(claim -> archive.idleUntil(claim.time()))
+        .orElse(archive);
+  }
+
   /** Returns whether a wrong clock has taken an archive into the future. Does not block. */
   boolean isAhead(Archive archive) {
-    return extend(archive).latest().isAfter(clock.instant().plus(ClockFaults.TOLERANCE));
+    return lastKnown(archive).latest().isAfter(clock.instant().plus(ClockFaults.TOLERANCE));
   }
 
   private boolean isOutdated(String deployment) {
