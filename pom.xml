@@ -130,6 +130,7 @@
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <pax.exam.version>4.14.0</pax.exam.version>
+    <pax.url.version>3.0.2</pax.url.version>
     <junit.version>5.13.4</junit.version>
     <rocksdb.version>9.8.4</rocksdb.version>
     <archunit.version>1.4.1</archunit.version>
@@ -217,6 +218,11 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-aws</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-example-vendor</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -372,6 +378,17 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ops4j.pax.url</groupId>
+        <artifactId>pax-url-aether</artifactId>
+        <version>${pax.url.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -274,6 +274,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-example-vendor</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The TCK, for the shell's contract:run. -->
     <dependency>
       <groupId>io.stillpoint</groupId>
@@ -428,6 +439,23 @@
                 <artifactItem>
                   <groupId>io.stillpoint</groupId>
                   <artifactId>stillpoint-aws</artifactId>
+                  <outputDirectory>${distribution}/lib/optional</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-example-vendor</artifactId>
+                  <outputDirectory>${distribution}/lib/examples</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.ops4j.pax.url</groupId>
+                  <artifactId>pax-url-aether</artifactId>
+                  <version>${pax.url.version}</version>
+                  <outputDirectory>${distribution}/lib/optional</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>jcl-over-slf4j</artifactId>
+                  <version>${slf4j.version}</version>
                   <outputDirectory>${distribution}/lib/optional</outputDirectory>
                 </artifactItem>
                 <artifactItem>

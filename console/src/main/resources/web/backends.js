@@ -1,8 +1,10 @@
 // Backend instances with their limits and load.
 
 import * as format from './format.js';
+import { addButton, instanceButtons } from './instance-dialogs.js';
+import { rollouts } from './jobs.js';
 import { isDropGauge } from './poller.js';
-import { traffic } from './store.js';
+import { traffic, use } from './store.js';
 import { badge, bar, card, el, empty, facts, notice, problem, table, withData } from './ui.js';
 
 function meter(label, used, limit) {
@@ -33,9 +35,9 @@ export function backendTable(instances) {
   });
 }
 
-function backendCard(instance) {
+function backendCard(instance, forms) {
   const { summary, details } = instance;
-  return card(name(summary), status(summary),
+  return card(name(summary), [forms && instanceButtons(forms, summary.instance), status(summary)],
     summary.reason && notice('bad', summary.reason),
     facts([['Bundle', summary.bundle || format.UNKNOWN]]),
     details && facts([
@@ -51,5 +53,12 @@ function backendCard(instance) {
     ]));
 }
 
-export const BackendsPage = () =>
-  withData('backends', (instances) => (instances.length === 0 ? none() : el('.columns', instances.map(backendCard))));
+export function BackendsPage() {
+  const forms = use('instances').data;
+  const cards = (instances) => el('.columns', instances.map((instance) => backendCard(instance, forms)));
+  return [
+    forms && el('.actions', addButton(forms)),
+    rollouts(),
+    withData('backends', (instances) => (instances.length === 0 ? none() : cards(instances))),
+  ];
+}

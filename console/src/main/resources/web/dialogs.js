@@ -38,7 +38,7 @@ export class Form extends Component {
 export function SignIn({ cancel, title = 'Sign in', onSignedIn = () => {} }) {
   const submit = (fields) => signIn(fields.get('token')).then(onSignedIn);
   return h(Form, { title, action: 'Sign in', submit, cancel },
-    el('p', 'Run this on the server, then paste the token that it prints.'),
+    el('p', 'Run this on the server, then paste the token that it prints. An operator’s token works too.'),
     el('pre', 'bin/stillpoint console:token'),
     el('label.field', 'Token', el('input', { name: 'token', type: 'password', required: true, autocomplete: 'off' })));
 }
@@ -105,7 +105,7 @@ export class MoveTables extends Component {
       disabled: !target,
       submit: () => this.submit(target, passed),
     };
-    if (!target) return h(Form, form, el('p', 'There is no other instance to move to. Configure one in etc/.'));
+    if (!target) return h(Form, form, el('p', 'There is no other instance to move to. Add one under Backends.'));
     return h(Form, form,
       el('p', 'Requests continue during the copy. Writes pause briefly at cutover, and you can revert afterwards.'),
       el('label.field', 'Target instance',

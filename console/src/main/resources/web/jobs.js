@@ -13,7 +13,10 @@ const stateOf = (job) => {
   if (job.stalled) return badge('STALLED');
   return badge(job.stage === 'COMPLETED' && job.problemCode !== 'NONE' ? 'WARNING' : job.state);
 };
-const nameOf = ({ account, table: name }) => el('strong', name === '' ? 'No table' : tableLink(account, name));
+const isRollout = (job) => job.kind === 'rollout';
+const withoutTable = (job) => (isRollout(job) ? 'All servers' : 'No table');
+const nameOf = (job) => el('strong', job.table === '' ? withoutTable(job) : tableLink(job.account, job.table));
+const amount = (job) => format.plural(job.progress.done, isRollout(job) ? 'server' : 'item');
 
 const STAGE_ORDER = ['HALTED', 'RUNNING', 'QUEUED', 'CONTINUOUS'];
 
@@ -66,7 +69,7 @@ function jobRow(job) {
     stateOf(job),
     el('div',
       job.finished || job.stage === 'CONTINUOUS'
-        ? caption(format.plural(job.progress.done, 'item'), `Started ${format.time(job.startedAt)}`)
+        ? caption(amount(job), `Started ${format.time(job.startedAt)}`)
         : progressBar(format.words(job.state), job.progress),
       problem(job.problem)),
     el('.actions', job.actions.includes('CANCEL') && cancelButton(job)));
@@ -118,7 +121,7 @@ function endedJobs(jobs) {
     Table: (job) => [nameOf(job), problem(job.problem)],
     Job: (job) => job.title,
     Outcome: stateOf,
-    '#Items': (job) => format.count(job.progress.done),
+    '#Items': (job) => !isRollout(job) && format.count(job.progress.done),
     '#Size': (job) => job.bytes > 0 && format.bytes(job.bytes),
     '#Started': (job) => format.time(job.startedAt),
   }));
@@ -129,3 +132,6 @@ export const JobsPage = () => [
   card('Ended swaps', 'Last 24 hours', withData('swaps', endedSwaps)),
   card('Ended jobs', 'Last 24 hours', withData('jobs', endedJobs)),
 ];
+
+/** Shows the running rollout and the last one, if there is either. */
+export const rollouts = () => recentJobs(isRollout);

@@ -2,8 +2,8 @@ import { backendTable } from './backends.js';
 import { Chart } from './chart.js';
 import * as format from './format.js';
 import { activity } from './jobs.js';
-import { traffic } from './store.js';
-import { card, chip, el, empty, h, table, tile, withData } from './ui.js';
+import { traffic, use } from './store.js';
+import { badge, card, chip, el, empty, h, notice, table, tile, withData } from './ui.js';
 
 const THROUGHPUT = {
   label: 'Throughput',
@@ -53,16 +53,32 @@ function operations({ counts }) {
   });
 }
 
+/** Compares the servers, those with problems first. A lone server needs no list. */
+function servers() {
+  const { servers: all = [], problem } = use('servers').data ?? {};
+  const rate = (server) => (server.health === 'UNREACHABLE' ? null : server.activity?.requestsPerSecond);
+  const total = all.reduce((sum, server) => sum + (rate(server) ?? 0), 0);
+  const rows = [...all].sort((a, b) => (a.health === 'OK') - (b.health === 'OK'));
+  return all.length > 1 && card('Servers', `${format.rate(total)} requests per second to tables`,
+    problem && notice('warn', problem),
+    table(rows, {
+      Server: (server) => [el('strong', server.host), ` ${server.id}`, server.self && el('span.tag', 'shown below')],
+      Health: (server) => badge(server.health),
+      '#Requests/s': (server) => format.rate(rate(server)),
+    }));
+}
+
 export function OverviewPage() {
   const recent = traffic.recent();
   return [
+    activity(),
+    servers(),
     el('.tiles', { title: 'Last 10 seconds, on this server' },
       tile('Requests per second', format.rate(recent.requests)),
       tile('Median latency', format.duration(recent.p50)),
       tile('p99 latency', format.duration(recent.p99)),
       tile('Server errors per second', format.rate(recent.serverErrors), recent.serverErrors > 0 ? 'bad' : 'plain')),
     el('.columns', chart(THROUGHPUT, 'Requests per second'), chart(LATENCY, 'Time in the engine')),
-    activity(),
     card('Backends', el('a', { href: '#backends' }, 'Details'), withData('backends', backendTable)),
     card('Operations', 'Last 10 seconds', withData('requests', operations)),
   ];

@@ -17,17 +17,21 @@ export function signers(plugin) {
     el('div', { title: `SHA-256 ${sha256}` }, `Signed by ${subject} (${sha256.slice(0, 16)}…)`));
 }
 
+const ROLLED_OUT = ['install', 'update', 'rollback', 'uninstall'];
+
+const box = (name, text) => el('label.check', el('input', { type: 'checkbox', name, required: true }), text);
+
 function begin(action, request, fields) {
   lastAction.error = null;
   close();
   document.getElementById('changes')?.scrollIntoView();
-  post(`plugins/${action}`, { ...request, discard: fields.has('discard'), yes: fields.has('yes') })
+  const flags = Object.fromEntries(['discard', 'yes', 'upgrade-schema'].map((flag) => [flag, fields.has(flag)]));
+  post(`plugins/${action}`, { ...request, ...flags, 'no-wait': ROLLED_OUT.includes(action) })
     .catch((error) => (lastAction.error = error.message));
 }
 
 /** Asks for the confirmations that the shell takes as --discard and --yes. */
 function confirmations(instances, stopsServing) {
-  const box = (name, text) => el('label.check', el('input', { type: 'checkbox', name, required: true }), text);
   const inMemory = instances.filter((row) => !row.durable && row.status !== 'ABSENT').map((row) => row.instance);
   const home = stopsServing && instances.find((row) => row.home);
   return [
@@ -40,6 +44,7 @@ const ACTIONS = {
   start: ['Start', 'Its instances connect to their databases and serve again.'],
   stop: ['Stop', 'Requests in flight finish. Its tables then return 503 until you start it or the server restarts.'],
   uninstall: ['Uninstall', 'Its databases are kept, but its tables return 503 until you install it again.'],
+  rollback: ['Roll back', 'All servers return to the version before the last update. Requests pause briefly.'],
   lift: ['Lift quarantine of', 'The instance serves again at once, and its violations are forgotten.'],
   clear: ['Clear violations of', 'The instance keeps serving, and its violations are forgotten.'],
 };
@@ -52,7 +57,7 @@ export function actionButton(action, name, label, instances) {
   const submit = (fields) => begin(action === 'clear' ? 'lift' : action, { name }, fields);
   const ask = () => showDialog(h(Form, { title: `${phrase} ${label}?`, action: verb, danger, submit },
     el('p', effect),
-    danger && confirmations(instances, true),
+    (danger || action === 'rollback') && confirmations(instances, danger),
     action === 'uninstall' && instances.some((row) => row.home) &&
       notice('bad', 'The server cannot start again without the backend of its home instance.')));
   return button(verb, ask, 'plain', { key: action, 'aria-label': `${phrase} ${label}` });
@@ -93,6 +98,7 @@ export class UploadJar extends Component {
         ['Signature', signers(jar)],
         ['SHA-256', el('span.digest', sha256)],
       ]),
+      old && jar.schema > old.schema && box('upgrade-schema', 'Accept a schema upgrade, which cannot be rolled back'),
       old && confirmations(instances, false));
   }
 

@@ -1,16 +1,17 @@
 // The installed backend bundles, and the changes to them.
 
 import * as format from './format.js';
+import { rollouts } from './jobs.js';
 import { UploadJar, actionButton, lastAction, signers, withoutUploadFolder } from './plugin-dialogs.js';
 import { showDialog } from './store.js';
 import { badge, button, card, chip, el, empty, h, notice, problem, withData } from './ui.js';
 
 // RequestSuspensions.DEFAULT_TIMEOUT
-const MAX_WAIT_MILLIS = 10_000;
+const MAX_WAIT_MILLIS = 25_000;
 
 const STEPS = {
   VERIFY: 'Verify', STAGE: 'Stage', DRAIN: 'Drain requests', STOP: 'Stop', START: 'Start',
-  WAIT: 'Wait for instances', ROLL_BACK: 'Roll back', RESUME: 'Resume requests', COMMIT: 'Save',
+  WAIT: 'Wait for instances', PROBE: 'Probe', ROLL_BACK: 'Roll back', RESUME: 'Resume requests', COMMIT: 'Save',
 };
 
 const TRUST = {
@@ -33,6 +34,7 @@ function pluginRow(plugin, status, instances) {
     el('.actions',
       status.mayUpload && button('Update', update, 'plain', { 'aria-label': `Update ${plugin.backend}` }),
       action(plugin.state === 'ACTIVE' ? 'stop' : 'start'),
+      action('rollback'),
       action('uninstall')));
 }
 
@@ -98,6 +100,7 @@ export const PluginsPage = () => withData(['plugins', 'backends'], (status, inst
   return el('.stack',
     faults.length > 0 && card('Quarantine', 'Contract violations and rejected files', faults),
     installed(status, instances),
+    rollouts(),
     el('div', { id: 'changes', key: 'changes' }, card('Changes', 'The latest on this server',
       unlisted && notice('bad', withoutUploadFolder(lastAction.error)),
       status.activity.length > 0 ? status.activity.map(changeRow) : empty(

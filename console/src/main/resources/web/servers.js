@@ -28,6 +28,6 @@ function bundles(servers) {
 }
 
 export const ServersPage = () => withData('servers', ({ servers, problem: incomplete }) => el('.stack',
-  card(incomplete ? 'This server' : format.plural(servers.length, 'server'), 'Each reports every 10 seconds',
+  card(incomplete && servers.length === 1 ? 'This server' : format.plural(servers.length, 'server'), 'Each reports every 10 seconds',
     incomplete && notice('bad', incomplete), servers.map(serverRow)),
   bundles(servers)));

@@ -39,6 +39,7 @@ public record Settings(
       SCHEMA
           .declare("contactPoints", text("HOST:PORT,HOST:PORT"))
           .concealed()
+          .role(Setting.Role.ADDRESS)
           .describedAs("The nodes to contact first. The port defaults to 9042.");
 
   private static final Setting<String> LOCAL_DATACENTER =
@@ -75,12 +76,14 @@ public record Settings(
       SCHEMA
           .declare("tls", flag())
           .defaultsTo("false")
+          .role(Setting.Role.ADDRESS)
           .describedAs("Uses TLS with the JVM's trusted certificates.");
 
   private static final Setting<String> TLS_ROOT_CERTIFICATE =
       SCHEMA
           .declare("tlsRootCertificate", text("the path of a PEM file"))
           .defaultsTo("")
+          .role(Setting.Role.RESOURCE)
           .describedAs("The trusted certificates. Enables TLS.");
 
   private static final Setting<Boolean> ALLOW_PERIODIC_COMMIT_LOG =

@@ -37,6 +37,7 @@ public record Settings(
       SCHEMA
           .declare("uri", text("mongodb://HOST:PORT,HOST:PORT/?replicaSet=NAME"))
           .concealed()
+          .role(Setting.Role.RESOURCE)
           .describedAs(
               "The connection string of the replica set or the routers, without credentials."
                   + " The only supported compressor is `zlib`.");
@@ -71,6 +72,7 @@ public record Settings(
       SCHEMA
           .declare("tlsRootCertificate", text("the path of a PEM file"))
           .defaultsTo("")
+          .role(Setting.Role.RESOURCE)
           .describedAs("The trusted certificates. Enables TLS.");
 
   private static final Setting<Integer> PERMITS =

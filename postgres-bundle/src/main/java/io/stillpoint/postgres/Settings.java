@@ -61,6 +61,7 @@ public record Settings(
           .declare("host", HOST_NAMES)
           .defaultsTo("localhost")
           .concealed()
+          .role(Setting.Role.ADDRESS)
           .describedAs(
               "The host of PostgreSQL, or a primary and its [standbys](../backends/postgres.md#fail-over-to-a-standby)."
                   + " The port, database and login have their own keys.");
@@ -69,6 +70,7 @@ public record Settings(
       SCHEMA
           .declare("port", PORTS)
           .defaultsTo("5432")
+          .role(Setting.Role.ADDRESS)
           .describedAs("The port of all hosts, or one for each.");
 
   private static final Setting<String> DATABASE =
@@ -100,12 +102,14 @@ public record Settings(
       SCHEMA
           .declare("sslMode", oneOf("disable", "prefer", "require", "verify-ca", "verify-full"))
           .defaultsTo("prefer")
+          .role(Setting.Role.ADDRESS)
           .describedAs("The TLS mode, as in libpq.");
 
   private static final Setting<String> SSL_ROOT_CERTIFICATE =
       SCHEMA
           .declare("sslRootCertificate", text("a file path"))
           .defaultsTo("")
+          .role(Setting.Role.RESOURCE)
           .describedAs("The CA certificate, for `verify-ca` and `verify-full`.");
 
   private static final Setting<Integer> CONNECTIONS =
@@ -130,12 +134,14 @@ public record Settings(
           .declare("catalogHost", HOST_NAMES)
           .optional("That of `host`")
           .concealed()
+          .role(Setting.Role.ADDRESS)
           .describedAs("The hosts of the catalog database.");
 
   private static final Setting<List<Integer>> CATALOG_PORT =
       SCHEMA
           .declare("catalogPort", PORTS)
           .optional("That of `port`")
+          .role(Setting.Role.ADDRESS)
           .describedAs("Their port, or one for each.");
 
   private static final Setting<String> CATALOG_USER =

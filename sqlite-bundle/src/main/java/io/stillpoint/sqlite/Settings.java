@@ -36,6 +36,7 @@ public record Settings(
       SCHEMA
           .declare("path", text("a file path"))
           .defaultsTo("")
+          .role(Setting.Role.RESOURCE)
           .describedAs(
               "The database file, absolute or relative to the data folder. Set either this"
                   + " or `memory`.");

@@ -34,7 +34,7 @@ public final class BackendCopy extends ShellCommand {
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      description = "The absolute path of a new file, or folder for some backends, on the server.")
+      description = "The path of a new file, or folder for some backends, on the server.")
   Path file;
 
   @Override

@@ -1,32 +1,23 @@
 package io.stillpoint.console.backend;
 
-import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
-import static io.stillpoint.console.command.Services.require;
-
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.output.OutputFormat;
-import io.stillpoint.plugins.Plugins;
-import java.util.Optional;
+import io.stillpoint.plugins.PluginRollouts;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Removes a backend bundle from the running server. */
+/** Removes a backend bundle from the running servers. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backend:uninstall")
 @Command(
-    header = "Uninstalls a backend bundle.",
+    header = "Uninstalls a backend bundle from all servers.",
     description =
         "Waits for requests in flight and closes open snapshots. The tables stay in their database; requests for them receive a retryable HTTP 503 until the bundle is installed again.",
-    footer = "  backend:uninstall postgres")
-public final class BackendUninstall extends ShellCommand {
-  @Reference volatile Optional<Plugins> pluginService;
-
+    footer = {"  backend:uninstall postgres"})
+public final class BackendUninstall extends PluginCommand {
   @Parameters(paramLabel = "BACKEND", description = "A backend name or bundle symbolic name.")
   String backend;
 
@@ -36,12 +27,8 @@ public final class BackendUninstall extends ShellCommand {
   @Option(names = "--yes", description = "Proceed even if the bundle provides the home instance.")
   boolean allowHome;
 
-  @Mixin OutputFormat output;
-
   @Override
-  protected String execute() {
-    return output.render(
-        require(pluginService, PLUGIN_MANAGER).uninstall(backend, discard, allowHome),
-        PluginChangeFormatter::format);
+  PluginRollouts.Started start(PluginRollouts plugins) {
+    return plugins.uninstall(backend, discard, allowHome, local);
   }
 }

@@ -5,11 +5,13 @@ import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
-import io.stillpoint.console.output.OutputFormat;
-import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.plugins.Consent;
+import io.stillpoint.plugins.JarSource;
+import io.stillpoint.plugins.PluginRollouts;
 import io.stillpoint.plugins.Plugins;
-import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -18,35 +20,53 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Replaces a backend bundle in the running server. */
+/** Replaces a backend bundle in the running servers. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("backend:update")
 @Command(
-    header = "Updates a backend bundle without a restart.",
+    header = "Updates a backend bundle on all servers, one at a time.",
     description =
-        "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not serve, the old one is restored.",
-    footer = {"  backend:update /srv/stillpoint-sqlite-0.2.jar", "  backend:update sqlite"})
-public final class BackendUpdate extends ShellCommand {
+        "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not work, the old one is restored.",
+    footer = {"  backend:update ./acme-1.1.jar", "  backend:update sqlite"})
+public final class BackendUpdate extends PluginCommand {
+
   @Reference volatile Optional<Plugins> pluginService;
 
   @Parameters(
       paramLabel = "BACKEND",
       description =
-          "The absolute path of a jar with the same symbolic name, or the name of a backend whose jar was replaced in place.")
+          JarOptions.LOCATIONS
+              + " Or, for only this server, the name of a backend whose jar was replaced in place.")
   String backendOrJar;
 
   @Option(names = "--discard", description = "Proceed even if in-memory tables will be lost.")
   boolean discard;
 
-  @Mixin OutputFormat output;
+  @Option(
+      names = "--upgrade-schema",
+      description = "Accept a higher schema version, which cannot be rolled back.")
+  boolean upgradeSchema;
+
+  @Mixin JarOptions jar;
 
   @Override
-  protected String execute() {
-    Plugins plugins = require(pluginService, PLUGIN_MANAGER);
-    PluginChange change =
+  PluginRollouts.Started start(PluginRollouts plugins) {
+    boolean isJar =
         backendOrJar.contains("/")
-            ? plugins.update(Path.of(backendOrJar), discard)
-            : plugins.updateInPlace(backendOrJar, discard);
-    return PluginChangeFormatter.renderOrFail(change, output);
+            || backendOrJar.endsWith(".jar")
+            || JarSource.isDownload(backendOrJar)
+            || invoker().upload() != null;
+    return isJar
+        ? plugins.update(
+            jar.source(backendOrJar, invoker()), new Consent(discard, upgradeSchema), local)
+        : new PluginRollouts.Started(
+            require(pluginService, PLUGIN_MANAGER)
+                .updateInPlace(backendOrJar, discard, upgradeSchema),
+            Optional.empty());
+  }
+
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return JarOptions.requiredGrants(backendOrJar, invoker());
   }
 }

@@ -6,6 +6,7 @@ import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.engine.admin.Permission;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -124,5 +125,11 @@ public final class BackupRestore extends JobCommand {
     } catch (DateTimeException e) {
       throw usageError("--time must be latest, or a time such as 2026-12-24T09:30:00Z.");
     }
+  }
+
+  /** It can bring back access keys. */
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return all.confirmed ? Set.of(Permission.READ_ITEMS) : Set.of();
   }
 }

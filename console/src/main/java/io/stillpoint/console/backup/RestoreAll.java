@@ -44,7 +44,7 @@ final class RestoreAll {
   @Option(
       names = "--master-key-file",
       paramLabel = "FILE",
-      description = "With --all: the absolute path of the lost server's keys/master.key.")
+      description = "With --all: the path of the lost server's keys/master.key.")
   @Nullable Path masterKey;
 
   @Option(

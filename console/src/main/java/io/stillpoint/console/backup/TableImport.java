@@ -43,7 +43,7 @@ public final class TableImport extends JobCommand {
   @Parameters(
       index = "1",
       paramLabel = "PATH",
-      description = "The absolute path of a file, a folder of files or an export.")
+      description = "The path of a file, a folder of files or an export.")
   Path path;
 
   @Option(

@@ -9,8 +9,10 @@ import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Permission;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -49,5 +51,11 @@ public final class TableVerifications extends ReadOnlyCommand {
       last.findings().forEach(line -> findings.append("\n" + last.table() + ": " + line));
     }
     return results.isEmpty() ? "No table has been verified." : text.toString() + findings;
+  }
+
+  /** The findings name the keys of items. */
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return Set.of(Permission.READ_ITEMS);
   }
 }

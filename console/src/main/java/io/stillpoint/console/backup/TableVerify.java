@@ -8,8 +8,10 @@ import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Permission;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -60,5 +62,11 @@ public final class TableVerify extends JobCommand {
       throw CommandException.failedWithOutput(text, "Table '" + table + "' has mismatches.");
     }
     return text;
+  }
+
+  /** The findings name the keys of items. */
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return Set.of(Permission.READ_ITEMS);
   }
 }

@@ -15,7 +15,7 @@ public final class AuditLog {
    */
   private static final Pattern SECRET =
       Pattern.compile(
-          "(?i)((?:(?<!\\S)--[\\w-]*(?:secret|password|token|credential)[\\w-]* |(?:secret|password|token|credential)[\\w-]*=))\\S+|(://)\\S+(?=@)");
+          "(?i)((?:(?<!\\S)--[\\w-]*(?:secret|password|token|credential)[\\w-]* |(?:secret|password|token|credential|encryptionKey|signature)[\\w-]*=))\\S+|(://)\\S+(?=@)");
 
   private AuditLog() {}
 

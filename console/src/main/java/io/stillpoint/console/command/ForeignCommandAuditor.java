@@ -31,7 +31,7 @@ public final class ForeignCommandAuditor implements CommandSessionListener {
     String[] words = line.toString().strip().split("\\s+", 2);
     String name = words[0].replaceAll("['\"]", "");
     if (name.matches("\\w+:\\w+") && !shell.commandNames().contains(name)) {
-      AuditLog.record(Shell.actor(), name, words.length > 1 ? words[1] : "", result, "");
+      AuditLog.record(Shell.invoker().actor(), name, words.length > 1 ? words[1] : "", result, "");
     }
   }
 }

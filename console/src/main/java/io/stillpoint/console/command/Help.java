@@ -22,7 +22,7 @@ public final class Help extends ReadOnlyCommand {
   @Override
   protected String execute() {
     if (command != null) {
-      return shell.execute(command, "--help");
+      return shell.executeAs(invoker(), command, "--help");
     }
     TextTable table = new TextTable("COMMAND", "DESCRIPTION");
     for (String name : shell.visibleCommandNames()) {

@@ -21,13 +21,15 @@ public final class ProgressBar {
     ITEMS,
     /** Items and their index entries. */
     ENTRIES,
-    BYTES;
+    BYTES,
+    SERVERS;
 
     private String format(long amount) {
       return switch (this) {
         case ITEMS -> Formats.count(amount, "item");
         case ENTRIES -> Formats.count(amount) + (amount == 1 ? " entry" : " entries");
         case BYTES -> Formats.bytes(amount);
+        case SERVERS -> Formats.count(amount, "server");
       };
     }
   }
@@ -46,6 +48,11 @@ public final class ProgressBar {
   /** Sets where commands that the current thread runs show their progress. */
   public static void setDisplay(Display display) {
     DISPLAY.set(display);
+  }
+
+  /** Undoes {@link #setDisplay}, before a thread returns to its pool. */
+  public static void clearDisplay() {
+    DISPLAY.remove();
   }
 
   /**

@@ -1,12 +1,18 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Lookups;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.osgi.service.component.ComponentServiceObjects;
@@ -32,7 +38,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class Shell {
 
   /** Inheritable because Gogo may run a command on a thread that it starts itself. */
-  private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
+  private static final InheritableThreadLocal<Invoker> INVOKER = new InheritableThreadLocal<>();
 
   private final Map<String, ComponentServiceObjects<ShellCommand>> commands =
       new ConcurrentSkipListMap<>();
@@ -57,18 +63,13 @@ public final class Shell {
     return (String) Lookups.require(properties, CommandName.PROPERTY);
   }
 
-  /** Sets the user that the audit log records for commands run by the current thread. */
-  public static void setUser(String user) {
-    USER.set(user);
+  /** Sets for whom the current thread runs the commands that Gogo calls. */
+  public static void setInvoker(Invoker invoker) {
+    INVOKER.set(invoker);
   }
 
-  /** Returns the user for whom the current thread runs commands. */
-  public static String user() {
-    return Optional.ofNullable(USER.get()).orElse("the server");
-  }
-
-  static Actor actor() {
-    return new Actor("shell", user(), "");
+  static Invoker invoker() {
+    return Objects.requireNonNullElseGet(INVOKER.get(), () -> Invoker.local("the server", null));
   }
 
   /** Returns the names of all commands in alphabetical order. */
@@ -83,27 +84,47 @@ public final class Shell {
    * @throws CommandException if the arguments are invalid or the command fails
    */
   public String execute(String name, String... arguments) {
-    return executeAs(actor(), name, arguments);
+    return executeAs(invoker(), name, arguments);
   }
 
-  /** Runs a command like {@link #execute}, and audits it under the given actor. */
-  public String executeAs(Actor actor, String name, String... arguments) {
-    return withParser(name, parser -> parseAndExecute(actor, parser, arguments));
+  /** Runs a command like {@link #execute}, if the invoker may. */
+  public String executeAs(Invoker invoker, String name, String... arguments) {
+    return withParser(name, parser -> parseAndExecute(invoker, parser, arguments));
   }
 
-  private static String parseAndExecute(Actor actor, CommandLine parser, String... arguments) {
+  private static String parseAndExecute(Invoker invoker, CommandLine parser, String... arguments) {
     try {
       rejectFlagValues(parser, arguments);
+      parser.registerConverter(Path.class, invoker::resolve);
       if (parser.parseArgs(arguments).isUsageHelpRequested()) {
         return parser.getUsageMessage(Ansi.OFF);
       }
-      return executeAndAudit(
-          actor, parser.getCommand(), parser.getCommandName(), String.join(" ", arguments));
+      ShellCommand command = parser.getCommand();
+      command.invoker = invoker;
+      String line = String.join(" ", arguments);
+      Optional<String> denial = invoker.denial(neededPermissions(command, parser.getParseResult()));
+      if (denial.isPresent()) {
+        AuditLog.record(
+            invoker.actor(), parser.getCommandName(), line, AuditEvent.Result.DENIED, denial.get());
+        throw CommandException.failed(denial.get());
+      }
+      return executeAndAudit(invoker.actor(), command, parser.getCommandName(), line);
     } catch (ParameterException e) {
       CommandLine.Help help = parser.getHelp();
       throw CommandException.usageError(
           e.getMessage() + "\n" + help.fullSynopsis().stripTrailing());
     }
+  }
+
+  private static Set<Permission> neededPermissions(
+      ShellCommand command, CommandLine.ParseResult parsed) {
+    Set<Permission> needed = new HashSet<>(command.requiredGrants());
+    needed.add(command.isReadOnly() ? Permission.VIEW : Permission.ADMINISTER);
+    if (parsed.matchedArgs().stream()
+        .anyMatch(argument -> List.of(argument.auxiliaryTypes()).contains(Path.class))) {
+      needed.add(Permission.SERVER_SHELL);
+    }
+    return needed;
   }
 
   /** Rejects a value on a flag. picocli would read {@code --dry-run=} as "not a dry run". */

@@ -1,6 +1,11 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Permission;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -43,6 +48,9 @@ import picocli.CommandLine.Spec;
 public abstract class ShellCommand {
   @Spec CommandSpec spec;
 
+  /** Set by the shell before it runs the command. */
+  @Nullable Invoker invoker;
+
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   boolean help;
 
@@ -57,6 +65,19 @@ public abstract class ShellCommand {
   /** Returns whether this invocation changes nothing and is therefore not audited. */
   protected boolean isReadOnly() {
     return false;
+  }
+
+  /**
+   * Returns what this invocation needs besides a role. A command that is given a {@link Path} runs
+   * only locally, without saying so here.
+   */
+  protected Set<Permission> requiredGrants() {
+    return Set.of();
+  }
+
+  /** Returns who runs the command. */
+  protected final Invoker invoker() {
+    return Objects.requireNonNull(invoker);
   }
 
   /** Creates the error for invalid arguments, which the shell prints with the synopsis. */

@@ -41,7 +41,7 @@ public final class ContractRun extends ShellCommand {
   @Parameters(
       index = "0",
       paramLabel = "FOLDER",
-      description = "The absolute path of a new folder for the report.")
+      description = "The path of a new folder for the report.")
   Path folder;
 
   @Parameters(

@@ -10,6 +10,7 @@ import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Servers;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
@@ -17,24 +18,36 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Runs the server's health checks and fails if any of them finds a problem. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("health:check")
 @Command(
-    header = "Checks the server's health.",
-    description = "Runs every registered health check. Exits with status 1 if one fails or warns.",
+    header = "Checks the health of all servers.",
+    description =
+        "Runs every check on this server, and adds what the others have reported in the last 10 seconds. Exits with status 1 if one fails or warns.",
     footer = "  health:check --json")
 public final class HealthCheckCommand extends ReadOnlyCommand {
   @Reference volatile Optional<HealthMonitor> healthService;
+
+  @Reference volatile Optional<Servers> serverService;
+
+  @Option(names = "--local", description = "Leave out the findings of other servers.")
+  boolean local;
 
   @Mixin OutputFormat output;
 
   @Override
   protected String execute() {
-    List<CheckResult> results = require(healthService, HEALTH_MONITOR).checkAll();
+    // First, because one of the checks reads the other servers' reports.
+    List<CheckResult> own = require(healthService, HEALTH_MONITOR).checkAll();
+    List<CheckResult> results =
+        DeploymentHealth.combine(
+            own, local ? List.of() : serverService.map(Servers::lastKnownOthers).orElse(List.of()));
     String report = output.render(results, HealthCheckCommand::format);
-    long problems = results.stream().filter(result -> !result.ok()).count();
+    long problems =
+        DeploymentHealth.byCause(results).stream().filter(result -> !result.ok()).count();
     if (problems > 0) {
       throw CommandException.failedWithOutput(
           report, Formats.count(problems, "problem") + " found.");
@@ -44,7 +57,8 @@ public final class HealthCheckCommand extends ReadOnlyCommand {
 
   private static String format(List<CheckResult> results) {
     TextTable table = new TextTable("CHECK", "RESULT", "DETAIL");
-    results.forEach(result -> table.row(result.check(), result.status().name(), result.detail()));
+    DeploymentHealth.byCause(results)
+        .forEach(result -> table.row(result.check(), result.status().name(), result.detail()));
     return table.toString();
   }
 }

@@ -97,6 +97,8 @@ public final class HealthMonitor implements Servers.HealthSource {
     List<CheckResult> bad =
         run(tags -> true, Duration.ZERO, MONITORING_TIMEOUT).stream()
             .filter(result -> !result.ok())
+            // That check is about the others, and each of them runs it too.
+            .filter(result -> !result.check().equals(ServersCheck.NAME))
             .toList();
     CheckResult.Status worst =
         bad.stream()
@@ -110,7 +112,15 @@ public final class HealthMonitor implements Servers.HealthSource {
           case FAILED -> Servers.Status.FAILED;
         };
     return new Servers.Health(
-        status, bad.stream().map(result -> result.check() + ": " + result.detail()).toList());
+        status,
+        bad.stream()
+            .map(
+                result ->
+                    new Servers.Finding(
+                        result.check(),
+                        result.status() == CheckResult.Status.FAILED,
+                        result.detail()))
+            .toList());
   }
 
   private List<CheckResult> run(

@@ -7,16 +7,27 @@ import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Servers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
+import org.apache.felix.hc.api.ResultLog;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Warns of other servers that have stopped reporting without shutting down. */
-@Component(property = "hc.name=servers")
+/**
+ * Warns of other servers that have stopped reporting without shutting down, or differ from this
+ * one.
+ */
+@Component(property = "hc.name=" + ServersCheck.NAME)
 public final class ServersCheck implements HealthCheck {
+  static final String NAME = "servers";
+
   /** A silent server counts as removed after this time, as a replaced container never returns. */
   private static final Duration MAX_ABSENCE = Duration.ofHours(1);
 
@@ -29,7 +40,53 @@ public final class ServersCheck implements HealthCheck {
 
   @Override
   public Result execute() {
-    return check(servers.others(), Instant.now());
+    List<Servers.Summary> others = servers.others();
+    Result silence = check(others, Instant.now());
+    ResultLog log = new ResultLog();
+    if (!others.isEmpty()) {
+      differences(servers.selfWithoutChecks(), others)
+          .forEach(text -> log.add(new ResultLog.Entry(WARN, text)));
+    }
+    if (!silence.isOk() || !log.iterator().hasNext()) {
+      silence.forEach(log::add);
+    }
+    return new Result(log);
+  }
+
+  /** Returns a sentence for each way in which running servers differ from this one. */
+  static List<String> differences(Servers.Summary self, List<Servers.Summary> others) {
+    Map<List<String>, List<String>> byDifference = new LinkedHashMap<>();
+    for (Servers.Summary other : others) {
+      List<String> different = new ArrayList<>(differentKeys(self.bundles(), other.bundles()));
+      other
+          .activity()
+          .ifPresent(
+              activity ->
+                  different.addAll(
+                      differentKeys(
+                          self.activity().orElseThrow().settings(), activity.settings())));
+      if (!other.isUnreachable() && !different.isEmpty()) {
+        byDifference.computeIfAbsent(different, key -> new ArrayList<>()).add(nameOf(other));
+      }
+    }
+    return byDifference.entrySet().stream()
+        .map(
+            each ->
+                "This server and %s differ in %s. Unless a rollout or an upgrade is under way, run backend:update or setting:set, or correct their files."
+                    .formatted(Formats.names(each.getValue()), Formats.names(each.getKey())))
+        .toList();
+  }
+
+  private static List<String> differentKeys(Map<String, String> own, Map<String, String> other) {
+    return Stream.concat(own.keySet().stream(), other.keySet().stream())
+        .distinct()
+        .filter(key -> !Objects.equals(own.get(key), other.get(key)))
+        .sorted()
+        .toList();
+  }
+
+  static String nameOf(Servers.Summary server) {
+    return server.id() + " on " + server.host();
   }
 
   static Result check(List<Servers.Summary> others, Instant now) {
@@ -37,7 +94,7 @@ public final class ServersCheck implements HealthCheck {
         others.stream()
             .filter(Servers.Summary::isUnreachable)
             .filter(server -> server.lastContact().plus(MAX_ABSENCE).isAfter(now))
-            .map(server -> server.id() + " on " + server.host())
+            .map(ServersCheck::nameOf)
             .toList();
     return silent.isEmpty()
         ? new Result(OK, "None has stopped reporting in the last hour")

@@ -32,7 +32,7 @@ public final class JobDisplay {
     return ProgressBar.show(
         Formats.words(job.state().name()),
         job.progress(),
-        Unit.ITEMS,
+        unitOf(job),
         problem + ProgressBar.sizeNote(job.bytes()) + subject);
   }
 
@@ -69,12 +69,16 @@ public final class JobDisplay {
       return job.bytes() > 0 ? Formats.bytes(job.bytes()) : "";
     }
     String size = job.bytes() > 0 ? " (" + Formats.bytes(job.bytes()) + ")" : "";
-    if (!job.finished()) {
-      return ProgressBar.describe(job.progress(), Unit.ITEMS) + size;
+    if (!job.finished() || unitOf(job) != Unit.ITEMS) {
+      return ProgressBar.describe(job.progress(), unitOf(job)) + size;
     }
     long perSecond = job.progress().perSecond();
     String rate = perSecond > 0 ? ", " + Formats.count(perSecond) + " items/s" : "";
     return Formats.count(job.progress().done(), "item") + size + rate;
+  }
+
+  private static Unit unitOf(JobSummary job) {
+    return job.kind().equals("rollout") ? Unit.SERVERS : Unit.ITEMS;
   }
 
   /** Says why a job did not complete. */

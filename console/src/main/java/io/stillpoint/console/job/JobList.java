@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     header = "Lists the background jobs of all servers, with their progress.",
     description =
-        "Covers backups, restores, imports, exports, verifications, swaps, migrations, database copies, moves of the metadata store, index backfills and TTL deletion. All but swaps, backfills and TTL deletion stay listed for a day after their end.",
+        "Covers backups, restores, imports, exports, verifications, swaps, migrations, database copies, moves of the metadata store, rollouts, index backfills and TTL deletion. All but swaps, backfills and TTL deletion stay listed for a day after their end.",
     footer = "  job:list --json")
 public final class JobList extends ReadOnlyCommand {
   @Reference volatile Optional<Jobs> jobService;

@@ -6,10 +6,12 @@ import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AccessKeys;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.request.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -76,5 +78,10 @@ public final class KeyCreate extends ShellCommand {
         export AWS_SECRET_ACCESS_KEY=%s
         """
         .formatted(role, name, account, key.accessKeyId(), key.secretAccessKey());
+  }
+
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return Set.of(Permission.READ_ITEMS);
   }
 }

@@ -8,8 +8,10 @@ import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AccessKeys.Unconfirmed;
+import io.stillpoint.engine.admin.Permission;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -60,5 +62,11 @@ public final class MasterKeyConfirm extends ShellCommand {
   @Override
   protected boolean isReadOnly() {
     return codes == null;
+  }
+
+  /** A record can name any secret and file. */
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return codes == null ? Set.of() : Set.of(Permission.SERVER_SHELL);
   }
 }

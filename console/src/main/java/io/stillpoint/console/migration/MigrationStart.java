@@ -5,14 +5,20 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.Services;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.migration.admin.Migrations.Plan;
+import io.stillpoint.plugins.SharedConfiguration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -35,6 +41,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class MigrationStart extends ShellCommand {
   @Reference volatile Optional<Migrations> migrationService;
+  @Reference volatile Optional<SharedConfiguration> configurationService;
 
   @Parameters(arity = "1..*", paramLabel = "NAME", description = "The tables to copy.")
   List<String> tables;
@@ -94,6 +101,18 @@ public final class MigrationStart extends ShellCommand {
 
   @Override
   protected String execute() {
+    if (invoker().isRemote()) {
+      // Without a key, the source would get the server's own credentials.
+      Map<String, String> source =
+          new HashMap<>(
+              Map.of("from", endpoint, "streams-from", streamsEndpoint, "secret-key", secretKey));
+      source.values().removeIf(String::isEmpty);
+      if (!secretKey.matches("|(env|file):.+")) {
+        throw usageError("--secret-key must be file:PATH or env:NAME.");
+      }
+      require(configurationService, Services.Provider.PLUGIN_MANAGER)
+          .requireAllowedRemotely(source);
+    }
     Migrations migrations = require(migrationService);
     var request =
         new Migrations.Request(
@@ -107,7 +126,7 @@ public final class MigrationStart extends ShellCommand {
             accessKey,
             secretKey,
             rate,
-            export);
+            export.isEmpty() ? "" : invoker().resolve(export).toString());
     List<Plan> plans = dryRun ? migrations.plan(request) : migrations.start(request);
     String blockers =
         plans.stream()
@@ -141,5 +160,10 @@ public final class MigrationStart extends ShellCommand {
       }
     }
     return TextTable.join(table, notes);
+  }
+
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return export.isEmpty() ? Set.of(Permission.READ_ITEMS) : Set.of(Permission.SERVER_SHELL);
   }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The servers that this one can describe, which is only itself while the metadata store is down.
+ * The servers that this one can describe, as it last knew them while the metadata store is down.
  *
  * @param servers this server, and then the others by ID
  * @param problem why other servers may be missing; empty if the list is complete
@@ -19,7 +19,11 @@ public record KnownServers(List<Servers.Summary> servers, String problem) {
       servers.addAll(cluster.others());
       return new KnownServers(servers, "");
     } catch (AdminException e) {
-      return new KnownServers(servers, "The other servers cannot be listed. " + e.getMessage());
+      servers.addAll(cluster.lastKnownOthers());
+      return new KnownServers(
+          servers,
+          "The other servers cannot be listed. Any that are shown are as they last reported. "
+              + e.getMessage());
     }
   }
 }

@@ -53,7 +53,7 @@ public final class SnapshotExport extends ShellCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The absolute path of a new file on the server.")
+      description = "The path of a new file on the server.")
   @Nullable Path file;
 
   @Option(names = "--discard", description = "Read all items without writing a file.")

@@ -1,12 +1,16 @@
 package io.stillpoint.console.socket;
 
+import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.ProgressBar;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,8 +26,11 @@ final class Connection implements Runnable {
   /** Time allowed for a worker thread to terminate after it has sent the exit status. */
   private static final long WORKER_EXIT_TIMEOUT_MILLIS = 5_000;
 
+  /** The client's working directory. Earlier servers read this line as a comment. */
+  private static final Pattern DIRECTORY = Pattern.compile("#directory (/\\P{Cntrl}*)\n");
+
   private final SocketChannel channel;
-  private final FrameChannel frames;
+  private final FrameWriter frames;
   private final CommandProcessor processor;
   private final Consumer<Connection> onClose;
 
@@ -36,19 +43,16 @@ final class Connection implements Runnable {
    */
   Connection(SocketChannel channel, CommandProcessor processor, Consumer<Connection> onClose) {
     this.channel = channel;
-    this.frames = new FrameChannel(channel);
+    this.frames = new FrameWriter(channel);
     this.processor = processor;
     this.onClose = onClose;
   }
 
   @Override
   public void run() {
-    try (CommandRunner runner =
-        new CommandRunner(
-            processor,
-            new FrameOutputStream(frames, FrameChannel.OUTPUT),
-            new FrameOutputStream(frames, FrameChannel.ERROR))) {
-      for (byte[] line = frames.readCommand(); line != null; line = frames.readCommand()) {
+    try (CommandRunner runner = new CommandRunner(processor, frames.output(), frames.error())) {
+      FrameReader reader = new FrameReader(channel);
+      for (byte[] line = reader.readCommand(); line != null; line = reader.readCommand()) {
         start(runner, new String(line, StandardCharsets.UTF_8));
       }
     } catch (IOException e) {
@@ -63,15 +67,18 @@ final class Connection implements Runnable {
     if (!awaitWorker(WORKER_EXIT_TIMEOUT_MILLIS)) {
       throw new IOException("Received a command while the previous command was still running");
     }
-    String user = PeerAuthorizer.userName(channel);
+    Matcher header = DIRECTORY.matcher(line);
+    Path directory = header.lookingAt() ? Path.of(header.group(1)) : null;
+    String command = directory == null ? line : line.substring(header.end());
+    Invoker invoker = Invoker.local(PeerAuthorizer.userName(channel), directory);
     Thread next =
         Threads.create(
             Thread.currentThread().getName() + "-command",
             () -> {
-              Shell.setUser(user);
+              Shell.setInvoker(invoker);
               ProgressBar.setDisplay(frames::writeProgress);
               try {
-                frames.writeExit(runner.run(line));
+                frames.writeExit(runner.run(command));
               } catch (IOException e) {
                 LOG.debug("Shell client disconnected before receiving the exit status", e);
               }
@@ -109,9 +116,9 @@ final class Connection implements Runnable {
 
   /** Sends an error message and a failure status to a client that will not be served. */
   static void reject(SocketChannel channel, String message) throws IOException {
-    FrameChannel frames = new FrameChannel(channel);
+    FrameWriter frames = new FrameWriter(channel);
     byte[] text = (message + "\n").getBytes(StandardCharsets.UTF_8);
-    frames.write(FrameChannel.ERROR, text, 0, text.length);
+    frames.error().write(text);
     frames.writeExit(1);
   }
 }

@@ -5,10 +5,10 @@ import java.io.OutputStream;
 
 /** An output stream that sends each write to the client as a frame of a fixed type. */
 final class FrameOutputStream extends OutputStream {
-  private final FrameChannel frames;
+  private final FrameWriter frames;
   private final byte type;
 
-  FrameOutputStream(FrameChannel frames, byte type) {
+  FrameOutputStream(FrameWriter frames, byte type) {
     this.frames = frames;
     this.type = type;
   }

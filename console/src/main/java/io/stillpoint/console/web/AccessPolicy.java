@@ -1,8 +1,13 @@
 package io.stillpoint.console.web;
 
+import io.stillpoint.console.command.Invoker;
+import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.net.HostNames;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,17 +21,24 @@ import org.slf4j.LoggerFactory;
 final class AccessPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(AccessPolicy.class);
 
+  /** A session from console:token may do all but name the server's files and secrets. */
+  private static final Set<Permission> SESSION_PERMISSIONS =
+      Set.copyOf(EnumSet.complementOf(EnumSet.of(Permission.SERVER_SHELL)));
+
   private final AdminSettings settings;
   private final Sessions sessions;
+  private final ShellApi remote;
 
-  AccessPolicy(AdminSettings settings, Sessions sessions) {
+  AccessPolicy(AdminSettings settings, Sessions sessions, ShellApi remote) {
+    this.remote = remote;
     this.settings = settings;
     this.sessions = sessions;
   }
 
   /** Rejects DNS rebinding and requests from the pages of other origins. */
   void requireOwnOrigin(WebExchange exchange) {
-    if (!hasKnownHost(exchange)) {
+    // No page of another site has an operator's token.
+    if (!hasKnownHost(exchange) && remote.authenticate(exchange.bearerToken()).isEmpty()) {
       throw new HttpException(
           403,
           "The Host header is not a name of this server. Add the name to 'hosts' in etc/"
@@ -73,13 +85,48 @@ final class AccessPolicy {
     }
   }
 
-  /** Returns the shell user who created the session's token. */
+  /** Returns the operator, or the shell user who created the session's token. */
   Optional<String> user(WebExchange exchange) {
-    return sessions.userOf(exchange.bearerToken());
+    return invoker(exchange).map(invoker -> invoker.actor().user());
   }
 
-  String requireUser(WebExchange exchange) {
-    return user(exchange).orElseThrow(AccessPolicy::signInRequired);
+  private Optional<Invoker> invoker(WebExchange exchange) {
+    String token = exchange.bearerToken();
+    return sessions
+        .userOf(token)
+        .map(user -> Invoker.remote(actor(user, exchange), SESSION_PERMISSIONS))
+        .or(
+            () ->
+                remote
+                    .authenticate(token)
+                    .map(
+                        operator ->
+                            Invoker.remote(
+                                actor(operator.name(), exchange), operator.permissions())));
+  }
+
+  static Actor actor(String user, WebExchange exchange) {
+    return new Actor(
+        exchange.path().equals(ShellApi.PATH) ? "remote" : "console",
+        user,
+        exchange.clientAddress());
+  }
+
+  /** Returns who may act. Blocks, to learn whether another server has revoked the credential. */
+  Invoker requireInvoker(WebExchange exchange) {
+    remote.refreshFor(exchange.bearerToken());
+    if (exchange.hasOperatorToken() && invoker(exchange).isEmpty()) {
+      throw new HttpException(401, "This operator's token is wrong or was revoked.");
+    }
+    requireOwnOrigin(exchange);
+    return invoker(exchange).orElseThrow(AccessPolicy::signInRequired);
+  }
+
+  static void require(Invoker invoker, Permission... needed) {
+    Optional<String> denial = invoker.denial(Set.of(needed));
+    if (denial.isPresent()) {
+      throw new HttpException(403, denial.get());
+    }
   }
 
   private static HttpException signInRequired() {

@@ -3,12 +3,15 @@ package io.stillpoint.console.web;
 import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.Items;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.Swaps;
-import io.stillpoint.support.audit.Actor;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
@@ -21,6 +24,7 @@ public final class ActionApi {
   private static final String PLUGINS = "/api/plugins/";
   private static final String UPLOAD_PARTS = "/api/plugins/upload/";
   private static final String RECOVERY = "/api/recovery/";
+  private static final String INSTANCES = "/api/instances/";
 
   @Reference volatile Optional<Swaps> swapService;
   @Reference volatile Optional<Backends> backendService;
@@ -30,21 +34,29 @@ public final class ActionApi {
   @Reference RecoveryApi recovery;
 
   /** Performs the action that the path of a POST request names, and sets the response. */
-  void perform(Actor operator, WebExchange exchange, AdminSettings settings) throws IOException {
+  void perform(Invoker operator, WebExchange exchange, AdminSettings settings) throws IOException {
     String path = exchange.path();
+    AccessPolicy.require(
+        operator, path.equals("/api/items") ? Permission.READ_ITEMS : Permission.ADMINISTER);
     if (path.startsWith(SWAPS)) {
-      SwapRequest request = new SwapRequest(exchange.readJson(), operator);
+      SwapRequest request = new SwapRequest(exchange.readJson(), operator.actor());
       String action = path.substring(SWAPS.length());
       exchange.sendJson(200, request.run(action, require(swapService), backendService));
     } else if (path.startsWith(UPLOAD_PARTS)) {
       String upload = path.substring(UPLOAD_PARTS.length());
-      exchange.sendJson(200, plugins.append(upload, exchange.binaryBody(), settings));
+      exchange.sendJson(200, plugins.append(operator, upload, exchange.binaryBody(), settings));
     } else if (path.startsWith(PLUGINS)) {
       String action = path.substring(PLUGINS.length());
       exchange.sendJson(200, plugins.run(operator, action, exchange.readJson(), settings));
     } else if (path.startsWith(RECOVERY)) {
       String action = path.substring(RECOVERY.length());
       exchange.sendJson(200, recovery.run(operator, action, exchange.readJson()));
+    } else if (path.startsWith(INSTANCES)) {
+      exchange.sendJson(
+          200,
+          Map.of(
+              "output",
+              changeInstance(operator, path.substring(INSTANCES.length()), exchange.readJson())));
     } else if (path.equals("/api/items")) {
       exchange.sendJsonText(200, selectItems(operator, exchange.readJson(), settings));
     } else if (path.equals("/api/poller/wake")) {
@@ -54,7 +66,24 @@ public final class ActionApi {
     }
   }
 
-  private String selectItems(Actor operator, JsonNode body, AdminSettings settings) {
+  /** Runs one of the instance commands, and leaves it to the page to follow the rollout. */
+  private String changeInstance(Invoker operator, String action, JsonNode body) {
+    List<String> arguments = new ArrayList<>();
+    switch (action) {
+      case "add", "change", "remove" -> arguments.add("--no-wait");
+      case "test" -> {}
+      default -> throw HttpException.notFound();
+    }
+    if (body.hasNonNull("backend")) {
+      arguments.add("--backend=" + body.path("backend").asText());
+    }
+    body.path("unset").forEach(key -> arguments.add("--unset=" + key.asText()));
+    arguments.addAll(List.of("--", body.path("name").asText()));
+    body.path("settings").forEach(assignment -> arguments.add(assignment.asText()));
+    return shell.executeAs(operator, "instance:" + action, arguments.toArray(String[]::new));
+  }
+
+  private String selectItems(Invoker operator, JsonNode body, AdminSettings settings) {
     if (!settings.itemExplorer()) {
       throw new HttpException(
           403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");
@@ -66,8 +95,8 @@ public final class ActionApi {
     return require(itemService)
         .select(
             new Items.Query(
-                operator.user(),
-                operator.address(),
+                operator.actor().user(),
+                operator.actor().address(),
                 account,
                 body.path("statement").asText(),
                 body.path("limit").asInt(),

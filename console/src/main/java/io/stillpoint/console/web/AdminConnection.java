@@ -43,12 +43,13 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
   private Future<?> timeout;
   private boolean receiving = true;
   private boolean authenticated;
+  private boolean responded;
 
   /** Counts the connection toward the listener's limit until it closes. */
   AdminConnection(AdminServer server, SocketChannel channel) {
     this.server = server;
     this.channel = channel;
-    exchange = new WebExchange(channel.remoteAddress(), channel.localAddress());
+    exchange = new WebExchange(channel);
     timeout = scheduleClose(REQUEST_TIMEOUT);
     server.limiter().add(client);
   }
@@ -130,10 +131,14 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void respond() {
+    responded = true;
     // Every response gets a grace period, or a slow health check's could be evicted unsent.
     client.renewGrace();
     client.setBusy(authenticated);
-    channel.writeAndFlush(exchange.response()).addListener(ChannelFutureListener.CLOSE);
+    channel
+        .writeAndFlush(
+            exchange.isStreaming() ? LastHttpContent.EMPTY_LAST_CONTENT : exchange.response())
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   private void restartTimeout() {
@@ -142,7 +147,16 @@ final class AdminConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private Future<?> scheduleClose(Duration delay) {
-    return server.eventLoop().schedule(this::closeNow, delay.toMillis(), TimeUnit.MILLISECONDS);
+    return server.eventLoop().schedule(this::onTimeout, delay.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** A command may run for hours. Each of its writes has a limit. */
+  private void onTimeout() {
+    if (exchange.isStreaming() && !responded) {
+      restartTimeout();
+    } else {
+      closeNow();
+    }
   }
 
   private void evict() {

@@ -55,9 +55,10 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       BundleContext context,
       @Reference MonitoringApi monitoring,
       @Reference StatusApi statusApi,
-      @Reference ActionApi actions) {
+      @Reference ActionApi actions,
+      @Reference ShellApi remote) {
     this.context = context;
-    routers = settings -> new Router(monitoring, statusApi, actions, settings, sessions);
+    routers = settings -> new Router(monitoring, statusApi, actions, remote, settings, sessions);
     status = new ConfigurationStatus(context, AdminSettings.PID);
     configure(configuration);
     HealthCheck check = this::checkHealth;

@@ -99,7 +99,7 @@ public record AdminSettings(
   private static final Setting<Boolean> PLUGIN_UPLOAD =
       SCHEMA
           .declare("pluginUpload", flag())
-          .optional("`true` only with `trust=signed`")
+          .optional("`true` with `trust=signed`, and for the grant `--install-code`")
           .describedAs("Lets signed-in operators [upload jars](console.md#update-a-plugin).");
 
   private static final Setting<Boolean> ITEM_EXPLORER =
@@ -168,5 +168,15 @@ public record AdminSettings(
    */
   boolean isLocal() {
     return host.isLoopbackAddress() && hosts.isEmpty();
+  }
+
+  /**
+   * Returns the settings for one request. An operator's grant takes the place of {@code
+   * pluginUpload=true}.
+   */
+  AdminSettings forRequest(WebExchange exchange) {
+    return exchange.hasOperatorToken() && pluginUpload.isEmpty()
+        ? new AdminSettings(host, ports, hosts, tls, metricsToken, Optional.of(true), itemExplorer)
+        : this;
   }
 }

@@ -4,10 +4,11 @@ import static io.stillpoint.console.command.Services.Provider.ADMIN_LISTENER;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
-import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.Permission;
 import java.util.Optional;
+import java.util.Set;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -33,9 +34,15 @@ public final class ConsoleToken extends ShellCommand {
   protected String execute() {
     AdminListener listener = require(listenerService, ADMIN_LISTENER);
     return output.render(
-        new Issued(listener.address(), listener.sessions().issueToken(Shell.user())),
+        new Issued(listener.address(), listener.sessions().issueToken(invoker().actor().user())),
         issued ->
             "Open %s and sign in with this token within %d minutes:\n\n  %s"
                 .formatted(issued.url(), Sessions.TOKEN_LIFETIME.toMinutes(), issued.token()));
+  }
+
+  /** Its session has every grant. */
+  @Override
+  protected Set<Permission> requiredGrants() {
+    return Set.of(Permission.SERVER_SHELL);
   }
 }

@@ -5,7 +5,9 @@ import static io.stillpoint.console.command.Services.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.console.command.AuditLog;
+import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.Quarantine;
 import io.stillpoint.engine.admin.QuarantineSummary;
 import io.stillpoint.plugins.PluginActivity;
@@ -13,7 +15,6 @@ import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.TrustMode;
-import io.stillpoint.support.audit.Actor;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,29 +79,31 @@ public final class PluginApi {
   }
 
   /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
-  Object run(Actor operator, String action, JsonNode body, AdminSettings settings) {
+  Object run(Invoker operator, String action, JsonNode body, AdminSettings settings) {
     String id = body.path("upload").asText();
     return switch (action) {
       case "upload" ->
-          beginUpload(body.path("name").asText(), body.path("size").asLong(), settings);
-      case "inspect" -> withUpload(id, settings, jar -> inspect(operator, jar));
+          beginUpload(operator, body.path("name").asText(), body.path("size").asLong(), settings);
+      case "inspect" -> withUpload(operator, id, settings, jar -> inspect(operator, jar));
       case "install", "update" ->
-          withUpload(id, settings, jar -> apply(operator, action, jar, body));
-      case "start", "stop", "uninstall" -> command(operator, action, name(body), body);
+          withUpload(operator, id, settings, jar -> apply(operator, action, jar, body));
+      case "start", "stop", "uninstall", "rollback" -> command(operator, action, name(body), body);
       case "lift" -> command(operator, "quarantine", "--lift=" + name(body), body);
       default -> throw HttpException.notFound();
     };
   }
 
-  private synchronized Object beginUpload(String name, long size, AdminSettings settings) {
-    requireUploads(settings);
+  private synchronized Object beginUpload(
+      Invoker operator, String name, long size, AdminSettings settings) {
+    requireUploads(operator, settings);
     upload = new JarUpload(context.getDataFile("upload").toPath(), name, size);
     return Map.of("upload", upload.id());
   }
 
   /** Adds a part to an upload. The caller closes the stream. */
-  Object append(String id, InputStream part, AdminSettings settings) {
+  Object append(Invoker operator, String id, InputStream part, AdminSettings settings) {
     return withUpload(
+        operator,
         id,
         settings,
         jar -> {
@@ -109,10 +112,25 @@ public final class PluginApi {
         });
   }
 
+  /** Audits an upload, runs a command with it, and deletes it. */
+  String consume(
+      Invoker operator, String id, AdminSettings settings, Function<Invoker, String> command) {
+    return withUpload(
+        operator,
+        id,
+        settings,
+        jar -> {
+          inspect(operator, jar);
+          String output = command.apply(operator.withUpload(jar.file()));
+          endUpload();
+          return output;
+        });
+  }
+
   /** Uses the current upload, and deletes it after any failure. */
-  private synchronized Object withUpload(
-      String id, AdminSettings settings, Function<JarUpload, Object> action) {
-    requireUploads(settings);
+  private synchronized <T> T withUpload(
+      Invoker operator, String id, AdminSettings settings, Function<JarUpload, T> action) {
+    requireUploads(operator, settings);
     if (upload == null || !upload.id().equals(id)) {
       throw new HttpException(
           409, "This upload has ended, or another replaced it. Upload the jar again.");
@@ -132,27 +150,28 @@ public final class PluginApi {
     }
   }
 
-  private void requireUploads(AdminSettings settings) {
+  private void requireUploads(Invoker operator, AdminSettings settings) {
+    AccessPolicy.require(operator, Permission.INSTALL_CODE);
     if (!settings.pluginUpload().orElseGet(this::mayUploadByDefault)) {
       throw new HttpException(
           403, "Uploads are off. See pluginUpload in etc/" + AdminSettings.PID + ".cfg.");
     }
   }
 
-  private Inspected inspect(Actor operator, JarUpload jar) {
+  private Inspected inspect(Invoker operator, JarUpload jar) {
     Path file = jar.file();
     return AuditLog.run(
-        operator,
+        operator.actor(),
         "upload",
         file.getFileName() + " sha256=" + jar.sha256(),
         () -> new Inspected(require(pluginService, PLUGIN_MANAGER).inspect(file), jar.sha256()));
   }
 
-  private Object apply(Actor operator, String action, JarUpload jar, JsonNode body) {
+  private Object apply(Invoker operator, String action, JarUpload jar, JsonNode body) {
     if (!jar.isInspected()) {
       throw new HttpException(400, "Inspect the upload first.");
     }
-    Object result = command(operator, action, jar.file().toString(), body);
+    Object result = command(operator.withUpload(jar.file()), action, jar.file().toString(), body);
     endUpload();
     return result;
   }
@@ -166,9 +185,9 @@ public final class PluginApi {
     return name;
   }
 
-  private Object command(Actor operator, String command, String argument, JsonNode body) {
+  private Object command(Invoker operator, String command, String argument, JsonNode body) {
     Stream<String> flags =
-        Stream.of("discard", "yes")
+        Stream.of("discard", "yes", "upgrade-schema", "no-wait")
             .filter(flag -> body.path(flag).booleanValue())
             .map("--"::concat);
     String[] arguments = Stream.concat(Stream.of(argument), flags).toArray(String[]::new);

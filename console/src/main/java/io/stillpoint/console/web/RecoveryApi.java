@@ -5,11 +5,11 @@ import static io.stillpoint.console.command.Services.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.console.command.AuditLog;
+import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Progress;
-import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
@@ -55,7 +55,7 @@ public final class RecoveryApi {
   }
 
   /** Performs an action for a signed-in operator, and returns a value for {@code Json}. */
-  Object run(Actor operator, String action, JsonNode body) {
+  Object run(Invoker operator, String action, JsonNode body) {
     return switch (action) {
       case "backup:create", "backup:restore", "table:verify" -> startJob(operator, action, body);
       case "job:cancel" ->
@@ -66,14 +66,14 @@ public final class RecoveryApi {
   }
 
   /** Runs a command that starts a job, and does not wait for the job. */
-  private Object startJob(Actor operator, String command, JsonNode body) {
+  private Object startJob(Invoker operator, String command, JsonNode body) {
     List<String> options = new ArrayList<>(options(body));
     options.add("--no-wait");
     return runCommand(operator, command, options, operands(body, RecoveryApi::word));
   }
 
   private Object runCommand(
-      Actor operator, String command, List<String> options, List<String> operands) {
+      Invoker operator, String command, List<String> options, List<String> operands) {
     List<String> arguments = new ArrayList<>(options);
     // A table's name may begin with a hyphen.
     arguments.add("--");
@@ -122,7 +122,7 @@ public final class RecoveryApi {
   }
 
   /** Verifies in the background, because reading a large backup outlasts a request. */
-  private Object startVerification(Actor operator, String id) {
+  private Object startVerification(Invoker operator, String id) {
     Backups backups = require(backupService);
     try {
       if (backups.list().stream().noneMatch(backup -> backup.id().equals(id))) {
@@ -134,7 +134,11 @@ public final class RecoveryApi {
       }
     } catch (AdminException e) {
       AuditLog.record(
-          operator, "backup:verify", id, Result.FAILED, Objects.toString(e.getMessage(), ""));
+          operator.actor(),
+          "backup:verify",
+          id,
+          Result.FAILED,
+          Objects.toString(e.getMessage(), ""));
       throw e;
     }
     verifications.put(id, new Verification(Verification.State.VERIFYING, Progress.NONE, ""));
@@ -142,12 +146,12 @@ public final class RecoveryApi {
     return Map.of();
   }
 
-  private void verify(Actor operator, Backups backups, String id) {
+  private void verify(Invoker operator, Backups backups, String id) {
     Verification result =
         new Verification(Verification.State.FAILED, Progress.NONE, "See log/stillpoint.log.");
     try {
       AuditLog.run(
-          operator,
+          operator.actor(),
           "backup:verify",
           id,
           () ->

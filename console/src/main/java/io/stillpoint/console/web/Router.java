@@ -1,11 +1,11 @@
 package io.stillpoint.console.web;
 
 import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.health.CheckResult;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.PrometheusFormat;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Failures;
@@ -25,6 +25,7 @@ final class Router implements AdminServer.Handler {
   private final MonitoringApi monitoring;
   private final StatusApi status;
   private final ActionApi actions;
+  private final ShellApi remote;
   private final AdminSettings settings;
   private final Sessions sessions;
   private final AccessPolicy access;
@@ -42,6 +43,7 @@ final class Router implements AdminServer.Handler {
       MonitoringApi monitoring,
       StatusApi status,
       ActionApi actions,
+      ShellApi remote,
       AdminSettings settings,
       Sessions sessions) {
     this.monitoring = monitoring;
@@ -49,7 +51,8 @@ final class Router implements AdminServer.Handler {
     this.actions = actions;
     this.settings = settings;
     this.sessions = sessions;
-    access = new AccessPolicy(settings, sessions);
+    access = new AccessPolicy(settings, sessions, remote);
+    this.remote = remote;
   }
 
   @Override
@@ -94,7 +97,7 @@ final class Router implements AdminServer.Handler {
   private void auditRefusal(WebExchange exchange, Result result, String error, String detail) {
     String path = exchange.path();
     new AuditEvent(
-            operator(access.user(exchange).orElse(""), exchange),
+            AccessPolicy.actor(access.user(exchange).orElse(""), exchange),
             exchange.method(),
             path.substring(0, Math.min(path.length(), MAX_AUDITED_PATH)),
             result)
@@ -142,41 +145,51 @@ final class Router implements AdminServer.Handler {
           new Viewer(access.user(exchange), access.mayRead(exchange), settings.itemExplorer()));
     } else if (path.startsWith(API)) {
       access.requireReader(exchange);
-      exchange.sendJson(200, status.read(path.substring(API.length()), settings));
+      exchange.sendJson(
+          200, status.read(path.substring(API.length()), settings.forRequest(exchange)));
     } else {
       Assets.send(exchange);
     }
   }
 
   private void post(WebExchange exchange) throws IOException {
-    access.requireOwnOrigin(exchange);
     String path = exchange.path();
     if (path.equals("/api/sign-in")) {
+      access.requireOwnOrigin(exchange);
       signIn(exchange);
       return;
     }
-    Actor operator = operator(access.requireUser(exchange), exchange);
+    Invoker operator = access.requireInvoker(exchange);
     if (path.equals("/api/sign-out")) {
       sessions.signOut(exchange.bearerToken());
-      new AuditEvent(operator, "sign-out", "", Result.DONE).record();
+      new AuditEvent(operator.actor(), "sign-out", "", Result.DONE).record();
       exchange.sendJson(200, Map.of());
+    } else if (path.equals(ShellApi.PATH) && exchange.hasOperatorToken()) {
+      // A session from console:token has only the actions of the pages, which the settings limit.
+      remote.run(operator, exchange, settings);
     } else {
-      actions.perform(operator, exchange, settings);
+      actions.perform(operator, exchange, settings.forRequest(exchange));
     }
   }
 
   private void signIn(WebExchange exchange) throws IOException {
+    String token = exchange.readJson().path("token").asText().strip();
+    remote.refreshFor(token);
+    // An operator's token is its own session, which therefore works on every server.
     Optional<Sessions.Session> session =
-        sessions.signIn(exchange.readJson().path("token").asText().strip());
+        sessions
+            .signIn(token)
+            .or(
+                () ->
+                    remote
+                        .authenticate(token)
+                        .map(operator -> new Sessions.Session(operator.name(), token)));
     if (session.isEmpty()) {
       throw new HttpException(
           401, "This token is wrong, expired or already used. Run console:token again.");
     }
-    new AuditEvent(operator(session.get().user(), exchange), "sign-in", "", Result.DONE).record();
+    new AuditEvent(AccessPolicy.actor(session.get().user(), exchange), "sign-in", "", Result.DONE)
+        .record();
     exchange.sendJson(200, session.get());
-  }
-
-  private static Actor operator(String user, WebExchange exchange) {
-    return new Actor("console", user, exchange.clientAddress());
   }
 }

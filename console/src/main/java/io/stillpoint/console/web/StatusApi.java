@@ -11,6 +11,8 @@ import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.command.Services;
+import io.stillpoint.console.health.DeploymentHealth;
 import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.output.Json;
@@ -27,6 +29,10 @@ import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.migration.admin.Migrations;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.SettingDescription;
+import io.stillpoint.plugins.SharedConfiguration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -39,6 +45,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
@@ -60,7 +67,8 @@ public final class StatusApi {
           "metrics",
           "servers",
           "migrations",
-          "archives");
+          "archives",
+          "instances");
 
   /** A resource of one table, such as {@code table:000000000000:Music}. */
   private static final Pattern OF_TABLE =
@@ -86,6 +94,8 @@ public final class StatusApi {
   @Reference volatile Optional<Migrations> migrationService;
   @Reference volatile Optional<HealthMonitor> healthService;
   @Reference volatile Optional<MetricsCollector> metricsService;
+  @Reference volatile Optional<SharedConfiguration> configurationService;
+  @Reference volatile Optional<BackendBundles> bundleService;
   @Reference Instances instances;
   @Reference PluginApi plugins;
   @Reference RecoveryApi recovery;
@@ -96,6 +106,11 @@ public final class StatusApi {
   record Requests(long epochMillis, List<Double> bounds, List<RequestCounts> counts) {}
 
   record Instance(BackendSummary summary, Optional<BackendDetails> details) {}
+
+  /** The shared instances, and the settings that each backend declares. */
+  record InstanceForms(
+      List<SharedConfiguration.SharedInstance> shared,
+      Map<String, List<SettingDescription>> backends) {}
 
   /** A table, with the TableDescription of the DynamoDB API. An idle one has no traffic. */
   record Table(Tables.Settings settings, JsonNode description, Optional<Usage.Traffic> traffic) {}
@@ -196,7 +211,20 @@ public final class StatusApi {
       case "servers" -> KnownServers.read(require(serverService));
       case "migrations" -> require(migrationService).list();
       case "archives" -> require(disasterRecoveryService).archivedTables();
-      case "health" -> require(healthService, HEALTH_MONITOR).recentResults();
+      case "health" ->
+          DeploymentHealth.byCause(
+              DeploymentHealth.combine(
+                  require(healthService, HEALTH_MONITOR).recentResults(),
+                  serverService.map(Servers::lastKnownOthers).orElse(List.of())));
+      case "instances" ->
+          new InstanceForms(
+              require(configurationService, Services.Provider.PLUGIN_MANAGER).instances(),
+              require(bundleService, Services.Provider.PLUGIN_MANAGER).all().stream()
+                  .collect(
+                      Collectors.toMap(
+                          BackendBundle::backend,
+                          BackendBundle::settings,
+                          (first, second) -> first)));
       case "metrics" -> require(metricsService, METRICS_COLLECTOR).collectContributed();
       default -> throw new IllegalArgumentException(resource);
     };

@@ -2,7 +2,9 @@ package io.stillpoint.console.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -13,9 +15,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.stillpoint.console.output.Json;
+import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.support.audit.Actor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -60,9 +64,13 @@ final class WebExchange {
   private String responseType = JSON;
   private byte[] responseBody = {};
 
-  WebExchange(InetSocketAddress peer, InetSocketAddress local) {
-    this.peer = peer;
-    this.local = local;
+  private final ResponseStream stream;
+  private volatile boolean streaming;
+
+  WebExchange(SocketChannel channel) {
+    peer = channel.remoteAddress();
+    local = channel.localAddress();
+    stream = new ResponseStream(channel);
   }
 
   /**
@@ -119,6 +127,11 @@ final class WebExchange {
   String bearerToken() {
     String authorization = header("Authorization");
     return authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : "";
+  }
+
+  /** Returns whether the bearer token has the form of an operator's. It may still be wrong. */
+  boolean hasOperatorToken() {
+    return bearerToken().startsWith(Operators.TOKEN_PREFIX);
   }
 
   /** Returns whether a reverse proxy declares that it relays the request for another client. */
@@ -182,6 +195,21 @@ final class WebExchange {
     this.status = status;
     responseType = contentType;
     responseBody = body;
+  }
+
+  /** Begins a successful response of unknown length, which has no time limit. */
+  ResponseStream stream() throws IOException {
+    streaming = true;
+    DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+    SECURITY_HEADERS.forEach(head.headers()::set);
+    head.headers().set("Connection", "close").set("Content-Type", "application/octet-stream");
+    HttpUtil.setTransferEncodingChunked(head, true);
+    stream.send(head);
+    return stream;
+  }
+
+  boolean isStreaming() {
+    return streaming;
   }
 
   FullHttpResponse response() {

@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.Servers.Summary;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.felix.hc.api.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,16 @@ class ServersCheckTest {
 
   private static Summary server(String id, Status health) {
     return new Summary(
-        id, "host", "", "1.0", Map.of(), health, List.of(), List.of(), CONTACT, false);
+        id,
+        "host",
+        "",
+        "1.0",
+        Map.of(),
+        health,
+        List.of(),
+        List.of(),
+        CONTACT,
+        false,
+        Optional.empty());
   }
 }

@@ -117,11 +117,11 @@ record ManyTablesBenchmark(WorkloadOptions options, Report report) {
           Goal.atMost("Idle transactions", "a second", 20),
           (double) (transactions(deployment) - transactions) / IDLE_TIME.toSeconds());
     }
-    report.evaluate(
-        Goal.atMost("Archive writes on " + backend, "a day per table", 10),
-        (double) changedArchives(deployment, start)
-            * Duration.ofDays(1).dividedBy(IDLE_TIME)
-            / IDLE_TABLES);
+    long writes =
+        changedArchives(deployment, start) * Duration.ofDays(1).dividedBy(IDLE_TIME) / IDLE_TABLES;
+    report.record(
+        "Archive writes on %s: %d a day per table (goal at most 10)".formatted(backend, writes),
+        writes <= 10);
     String description =
         server.client().call("DescribeContinuousBackups", "{\"TableName\":\"many0\"}");
     double latest =

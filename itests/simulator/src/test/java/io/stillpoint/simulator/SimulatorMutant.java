@@ -30,7 +30,9 @@ enum SimulatorMutant {
   /** A server overlooks the writes of the others, and calls their tables' archives current. */
   UNNOTICED_WRITES(
       new Mutant.Edit(
-          "catalog/NoticeBoard.java", "tables.addAll(CODEC.decode(entry.value()));", "")),
+          "catalog/NoticeBoard.java",
+          "tables.addAll(CODEC.decode(entry.value()));",
+          "tables.addAll(CODEC.decode(entry.value())); tables.retainAll(posted.keySet());")),
 
   /** A backup without a snapshot omits the changes that were made during its scan. */
   FUZZY_BACKUP(

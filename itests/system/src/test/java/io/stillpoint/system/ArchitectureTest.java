@@ -42,6 +42,7 @@ class ArchitectureTest {
   private static final List<String> ENGINE_LAYERS =
       List.of(
           "server",
+          "deployment",
           "feature",
           "dynamodb",
           "snapshot",

@@ -245,9 +245,8 @@ final class ConnectionFactory implements DataSource {
     String password = address.resolvePassword();
     Properties properties = new Properties();
     properties.setProperty("user", address.user());
-    if (password != null) {
-      properties.setProperty("password", password);
-    }
+    // Without one, the driver would send a password from ~/.pgpass to whichever host is set.
+    properties.setProperty("password", password == null ? "" : password);
     properties.setProperty("sslmode", address.sslMode());
     if (!address.sslRootCertificate().isEmpty()) {
       properties.setProperty("sslrootcert", address.sslRootCertificate());

@@ -72,11 +72,6 @@ record Invocation(
         || !(exec || words.get(0).contains(":") || words.get(0).equals("top"))) {
       return LauncherOptions.parse(args);
     }
-    // A single argument is a complete command line. Several were already split by the user's shell.
-    String command =
-        words.size() == 1
-            ? words.get(0)
-            : words.stream().map(GogoSyntax::quote).collect(Collectors.joining(" "));
     return new Invocation(
         Verb.EXEC,
         data,
@@ -87,7 +82,16 @@ record Invocation(
         Optional.empty(),
         Optional.empty(),
         MonitoringOptions.NONE,
-        command);
+        commandLine(words));
+  }
+
+  /**
+   * A single argument is a complete command line. Several were already split by the user's shell.
+   */
+  static String commandLine(List<String> words) {
+    return words.size() == 1
+        ? words.get(0)
+        : words.stream().map(GogoSyntax::quote).collect(Collectors.joining(" "));
   }
 
   private static Optional<Path> dataPath(String value) throws LaunchException {

@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
       "  bin/stillpoint shell  [--data DIR]",
       "  bin/stillpoint exec COMMAND  [--data DIR]",
       "  bin/stillpoint SCOPE:COMMAND [--data DIR]    (short for exec)",
+      "  bin/stillpoint --url URL [COMMAND]           (another machine; needs STILLPOINT_TOKEN)",
       "  bin/stillpoint cache-classes                 (speeds up later starts; normally automatic)"
     },
     optionListHeading = "%nOptions:%n",

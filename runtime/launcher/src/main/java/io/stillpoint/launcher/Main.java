@@ -3,9 +3,13 @@ package io.stillpoint.launcher;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.log.Terminal;
+import io.stillpoint.launcher.shell.LocalServer;
+import io.stillpoint.launcher.shell.RemoteServer;
 import io.stillpoint.launcher.shell.ShellClient;
 import io.stillpoint.launcher.shell.StopCommand;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The Java entry point of {@code bin/stillpoint}, for the server and its clients. */
 public final class Main {
@@ -18,7 +22,10 @@ public final class Main {
     }
     int status;
     try {
-      status = run(EnvironmentOptions.parse(System.getenv(), args));
+      status =
+          args.length > 0 && args[0].split("=", 2)[0].equals("--url")
+              ? runRemotely(args)
+              : run(EnvironmentOptions.parse(System.getenv(), args));
     } catch (LaunchException e) {
       Terminal terminal = new Terminal(System.out, System.err);
       terminal.warn("stillpoint: " + e.getMessage());
@@ -30,6 +37,23 @@ public final class Main {
       status = ExitStatus.FAILED.code();
     }
     System.exit(status);
+  }
+
+  /**
+   * Runs a command line that begins with {@code --url}. Later ones belong to the server's command.
+   */
+  private static int runRemotely(String[] args) throws LaunchException {
+    List<String> words = new ArrayList<>(List.of(args[0].split("=", 2)));
+    words.addAll(List.of(args).subList(1, args.length));
+    RemoteServer server = new RemoteServer(words.size() > 1 ? words.get(1) : "", System.getenv());
+    List<String> command = words.subList(2, words.size());
+    if (command.isEmpty() || command.equals(List.of("shell"))) {
+      return ShellClient.interactive(server);
+    }
+    return ShellClient.exec(
+        server,
+        Invocation.commandLine(
+            command.get(0).equals("exec") ? command.subList(1, command.size()) : command));
   }
 
   private static int run(Invocation invocation) throws LaunchException {
@@ -45,8 +69,8 @@ public final class Main {
       }
       case START -> new Server(invocation, program).run(address -> {});
       case STOP -> StopCommand.run(invocation.dataFolder(), System.out);
-      case SHELL -> ShellClient.interactive(invocation.dataFolder());
-      case EXEC -> ShellClient.exec(invocation.dataFolder(), invocation.command());
+      case SHELL -> ShellClient.interactive(new LocalServer(invocation.dataFolder()));
+      case EXEC -> ShellClient.exec(new LocalServer(invocation.dataFolder()), invocation.command());
     };
   }
 }

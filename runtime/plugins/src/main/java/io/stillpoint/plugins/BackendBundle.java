@@ -1,12 +1,17 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.support.config.InstanceKeys;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleRevision;
+import org.slf4j.LoggerFactory;
 
 /**
  * An installed bundle that provides a backend.
@@ -47,6 +52,48 @@ public record BackendBundle(String backend, String pid, Bundle bundle) {
       case Bundle.INSTALLED -> BundleState.UNRESOLVED;
       default -> BundleState.UNINSTALLED;
     };
+  }
+
+  /**
+   * Describes the keys of an instance, except its name. The capability's attribute {@code settings}
+   * names a class whose static field {@code SCHEMA} declares them. Empty if the bundle has none.
+   */
+  public List<SettingDescription> settings() {
+    Optional<String> declaringClass = attribute("settings");
+    if (declaringClass.isEmpty()) {
+      return List.of();
+    }
+    try {
+      // By reflection, because the bundle has its own copy of SettingsSchema.
+      Field field = bundle.loadClass(declaringClass.get()).getDeclaredField("SCHEMA");
+      field.setAccessible(true);
+      List<?> described = (List<?>) field.getType().getMethod("describe").invoke(field.get(null));
+      return described.stream()
+          .map(each -> SettingDescription.of("", (Map<?, ?>) each))
+          .filter(each -> !each.key().equals(InstanceKeys.INSTANCE.key()))
+          .toList();
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+      LoggerFactory.getLogger(BackendBundle.class)
+          .info("Cannot read the settings of {}: {}", title(), e.toString());
+      return List.of();
+    }
+  }
+
+  /**
+   * Returns the version of the layout that the bundle gives its databases, or 0 if it declares
+   * none.
+   */
+  public int schema() {
+    return attribute("schema").map(Integer::parseInt).orElse(0);
+  }
+
+  private Optional<String> attribute(String name) {
+    return Stream.ofNullable(bundle.adapt(BundleRevision.class))
+        .flatMap(
+            revision -> revision.getDeclaredCapabilities(BackendProperties.CAPABILITY).stream())
+        .flatMap(declared -> Stream.ofNullable(declared.getAttributes().get(name)))
+        .map(Object::toString)
+        .findFirst();
   }
 
   public boolean isActive() {

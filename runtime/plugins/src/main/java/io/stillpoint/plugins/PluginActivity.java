@@ -31,6 +31,7 @@ public record PluginActivity(
     STOP,
     START,
     WAIT,
+    PROBE,
     ROLL_BACK,
     RESUME,
     COMMIT

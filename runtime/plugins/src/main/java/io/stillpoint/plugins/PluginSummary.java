@@ -7,6 +7,7 @@ import java.util.Optional;
  * Describes an installed bundle or a jar. Its author chose the texts, so they may be hostile.
  *
  * @param bundle the symbolic name
+ * @param schema the declared schema version, or 0
  * @param state empty for a jar
  * @param signers the certificates whose valid signatures cover every entry, trusted or not; empty
  *     while a change prevents their verification
@@ -15,6 +16,7 @@ public record PluginSummary(
     String backend,
     String bundle,
     String version,
+    int schema,
     Optional<BundleState> state,
     Optional<List<Signer>> signers) {
   /** A certificate's distinguished name, and its SHA-256 in lowercase hexadecimal. */

@@ -6,7 +6,7 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Changes backend bundles in a running server (RT-2 to RT-4); see docs/operating/plugins.md. A
+ * Changes backend bundles in this server alone (RT-2 to RT-4); see docs/operating/plugins.md. A
  * {@code backend} parameter is a backend name or a bundle symbolic name. A {@code jar} parameter is
  * an absolute path on the server's machine.
  *
@@ -55,7 +55,10 @@ public interface Plugins {
   /**
    * Updates like {@link #update}, from the bundle's own jar after an operator has overwritten it.
    */
-  PluginChange updateInPlace(String backend, boolean discard);
+  PluginChange updateInPlace(String backend, boolean discard, boolean upgradeSchema);
+
+  /** Updates like {@link #update}, to the version that the last update has replaced. */
+  PluginChange rollBack(String backend, boolean discard);
 
   /** Runs the checks that precede an install or update, and describes the jar. Changes nothing. */
   PluginSummary inspect(Path jar);

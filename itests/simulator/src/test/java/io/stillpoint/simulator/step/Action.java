@@ -43,6 +43,9 @@ public enum Action implements StepKind {
   SWAP_FINISH(Actor.OPERATOR, 3, on -> on.withTable(Action::mayBeInSwap, on.tables()::finishSwap)),
   SWAP_SOURCE(Actor.OPERATOR, 2, Action::swapSource),
   BACK_UP(Actor.OPERATOR, 3, on -> on.withTable(on.backups()::backUp)),
+  BACK_UP_DURING_WRITES(Actor.OPERATOR, 2, on -> on.withTable(on.backups()::backUpDuringWrites)),
+  RESTORE_AFTER_WAKE_UP(
+      Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreAfterWakeUp)),
   RESTORE_BACKUP(Actor.OPERATOR, 2, on -> on.backups().restoreAnyBackup()),
   RESTORE_LATEST(Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreLatest)),
   RESTORE_TO_TIME(Actor.OPERATOR, 2, on -> restoreArchive(on, on.backups()::restoreToAnyTime)),
@@ -58,6 +61,7 @@ public enum Action implements StepKind {
   FOLLOW_REMEDY(Actor.OPERATOR, 2, on -> new SafeRemedies(on, on.target).follow()),
   MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
   RESTART(Actor.OPERATOR, 1, on -> on.servers().restart()),
+  ROLL_OUT(Actor.OPERATOR, 2, on -> on.servers().rollOut()),
   CREATE_KEY(Actor.OPERATOR, 1, on -> on.servers().createKey()),
   REVOKE_KEY(
       Actor.OPERATOR,

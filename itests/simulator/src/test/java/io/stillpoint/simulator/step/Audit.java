@@ -57,6 +57,7 @@ record Audit(Simulation simulation, Site site) {
     }
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditKeys);
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditHome);
+    new ServerCommands(simulation, site).auditPlugin();
   }
 
   static List<TableName> listTables(Site site) {

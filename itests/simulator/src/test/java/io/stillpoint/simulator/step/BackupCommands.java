@@ -11,6 +11,7 @@ import io.stillpoint.simulator.model.Model;
 import io.stillpoint.simulator.model.Setting;
 import io.stillpoint.simulator.model.Table;
 import io.stillpoint.simulator.model.TableName;
+import io.stillpoint.simulator.world.Server;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -29,6 +30,47 @@ record BackupCommands(Simulation simulation, Site site) {
   private static final Duration PRECISION = Duration.ofMillis(2);
 
   Reply<String> backUp(LiveTable table) {
+    return backUp(table, 0);
+  }
+
+  /** Backs up so slowly that transactions fall between the pages, and restores the result. */
+  void backUpDuringWrites(LiveTable table) {
+    Clients clients = simulation.clients();
+    for (int i = 0; i < 4; i++) {
+      clients.transact(table);
+    }
+    Reply<String> started = backUp(table, 2);
+    for (int second = 0; second < 20; second++) {
+      clients.transact(table);
+      simulation.sleep(Duration.ofSeconds(1));
+    }
+    refresh();
+    site.model.backups.stream()
+        .filter(backup -> backup.id().equals(started.value()))
+        .findAny()
+        .ifPresent(
+            backup ->
+                simulation.freeName(backup.account()).ifPresent(name -> restore(backup, name)));
+  }
+
+  /**
+   * Writes to a sleeping table and kills a server. If that was the writer, only its notice wakes
+   * the others.
+   */
+  void restoreAfterWakeUp(LiveTable table, TableName target) {
+    simulation.sleep(Duration.ofMinutes(1));
+    simulation.clients().transact(table);
+    Server victim = site.anyServer();
+    simulation.log("kill %s", victim);
+    victim.process().kill();
+    simulation.sleep(MAX_LAG.plusSeconds(5));
+    restoreLatest(table, target);
+    if (simulation.faults.damage().isEmpty()) {
+      victim.start();
+    }
+  }
+
+  private Reply<String> backUp(LiveTable table, long rate) {
     Duration requested = simulation.now();
     Reply<String> reply =
         simulation.command(
@@ -41,7 +83,7 @@ record BackupCommands(Simulation simulation, Site site) {
                             table.name.account(),
                             table.name.name(),
                             "backup" + simulation.nextValue(),
-                            0)));
+                            rate)));
     reply.ifSucceeded(
         id -> site.model.startedBackups.put(id, new Model.StartedBackup(table, requested)));
     return reply;

@@ -5,6 +5,7 @@ import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Recovery;
@@ -193,6 +194,12 @@ final class Operator {
               table ->
                   simulation.remedy(
                       "DeleteTable " + table, () -> site.request(table, "DeleteTable", "")));
+    }
+    if (warning.contains("run deployment:repair")) {
+      requireDamage(warning);
+      simulation.remedy(
+          "deployment:repair on " + server,
+          () -> site.run(server, Deployment.class, Deployment::repair));
     }
     if (warning.contains("Run key:create")) {
       new ServerCommands(simulation, site).createKey();

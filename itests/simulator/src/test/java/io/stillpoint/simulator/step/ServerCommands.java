@@ -2,6 +2,14 @@ package io.stillpoint.simulator.step;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AccessKeys;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Declaration.Plugin;
+import io.stillpoint.engine.admin.Deployment;
+import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.request.Caller;
@@ -11,15 +19,19 @@ import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.world.Instance;
+import io.stillpoint.simulator.world.PluginHost;
 import io.stillpoint.simulator.world.Server;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** The operator's commands that concern servers and access keys. */
+/** The operator's commands that concern servers, plugins and access keys. */
 record ServerCommands(Simulation simulation, Site site) {
   private static final DateTimeFormatter SIGNING_TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -67,6 +79,51 @@ record ServerCommands(Simulation simulation, Site site) {
         server,
         home);
     site.model.home = Optional.of(home);
+  }
+
+  /** Updates the plugin, at times to a version that one server rejects. */
+  void rollOut() {
+    String number = "1." + simulation.nextValue();
+    String version = simulation.oneIn(3) ? PluginHost.failingOn(site.anyServer(), number) : number;
+    Plugin plugin =
+        new Plugin(
+            PluginHost.BUNDLE, Plugin.Origin.JAR, version, Bytes.utf8(version).sha256().hex());
+    Server first = site.anyServer();
+    Path jar = first.write("plugin.jar", version);
+    Terms terms = new Terms(DeploymentTarget.Occasion.CHANGE, false);
+    simulation.command(
+        "backend:update " + version + " on " + first,
+        () ->
+            site.call(
+                first,
+                Deployment.class,
+                deployment -> deployment.rollOut(deployment.readForChange(), plugin, terms, jar)));
+  }
+
+  /** Checks that all servers run one version, and not one whose rollout is reported as failed. */
+  void auditPlugin() {
+    Set<Declaration> running =
+        site.deployment.servers().stream()
+            .map(server -> server.plugins().installed())
+            .collect(Collectors.toSet());
+    Declaration declared =
+        site.call(Deployment.class, Deployment::lastKnown)
+            .require()
+            .current()
+            .getOrDefault(Plugin.keyOf(PluginHost.BUNDLE), Plugin.absent(PluginHost.BUNDLE));
+    Violation.require(
+        running.equals(Set.of(declared)),
+        Violation.Rule.EFFECT,
+        "%s is declared, but the servers run %s",
+        declared,
+        running);
+    for (JobSummary job : site.call(Jobs.class, Jobs::list).require()) {
+      Violation.require(
+          !job.title().endsWith(declared.title()) || job.stage() == JobState.Stage.COMPLETED,
+          Violation.Rule.EFFECT,
+          "The servers run the version of %s",
+          job);
+    }
   }
 
   void createKey() {

@@ -3,6 +3,7 @@ package io.stillpoint.simulator.world;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.store.S3Connector;
+import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.BackendServices;
@@ -46,6 +47,7 @@ public final class Server {
   private final String name;
   private final Deployment deployment;
   private final Path folder;
+  private final PluginHost plugins;
   private final Map<String, String> settings;
   private final Map<Instance, Database> databases;
   private final List<Connection> connections = new ArrayList<>();
@@ -57,6 +59,7 @@ public final class Server {
 
   Server(String name, Deployment deployment) {
     this.name = name;
+    plugins = new PluginHost(name);
     this.deployment = deployment;
     settings = new HashMap<>(deployment.settings());
     databases = new EnumMap<>(deployment.databases());
@@ -99,7 +102,9 @@ public final class Server {
                 DynamoDbTransport.class,
                 deployment.transport(),
                 Servers.HealthSource.class,
-                console));
+                console,
+                DeploymentTarget.class,
+                plugins));
     for (Database database : databases.values()) {
       Connection connection = new Connection(this, database, deployment.network());
       connections.add(connection);
@@ -168,6 +173,19 @@ public final class Server {
   /** Returns the current process, which may be dead. */
   public SimulatedProcess process() {
     return process;
+  }
+
+  public PluginHost plugins() {
+    return plugins;
+  }
+
+  /** Writes a file on the server's machine. */
+  public Path write(String file, String text) {
+    try {
+      return Files.writeString(folder.resolve(file), text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public Deployment deployment() {

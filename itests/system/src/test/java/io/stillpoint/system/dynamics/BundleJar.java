@@ -35,7 +35,7 @@ public final class BundleJar {
   }
 
   /** Writes another bundle of the distribution with a different version. */
-  static Path withVersion(String bundle, Path to, String version) throws IOException {
+  public static Path withVersion(String bundle, Path to, String version) throws IOException {
     return withHeaders(bundle, to, Map.of("Bundle-Version", version), component -> component);
   }
 
@@ -52,6 +52,38 @@ public final class BundleJar {
             "Provide-Capability",
             "stillpoint.backend;pid=\"" + symbolicName + "\";stillpoint.backend=vendor"),
         component -> component.replace("\"io.stillpoint.sqlite\"", "\"" + symbolicName + "\""));
+  }
+
+  /**
+   * Writes the PostgreSQL bundle as the vendor's backend {@code acme}, which servers can share.
+   *
+   * @param defect a constant of {@link DefectiveComponent}, or empty
+   */
+  public static Path acme(Path to, String version, int schema, String defect) throws IOException {
+    String component = DefectiveComponent.class.getName();
+    withHeaders(
+        "bundles/2-storage/stillpoint-postgres.jar",
+        to,
+        Map.of(
+            "Bundle-SymbolicName",
+            "com.acme",
+            "Bundle-Version",
+            version,
+            "Defect",
+            defect,
+            "Provide-Capability",
+            "stillpoint.backend;stillpoint.backend=acme;pid=com.acme;settings=io.stillpoint.postgres.Settings;schema="
+                + schema),
+        xml ->
+            xml.replace("\"io.stillpoint.postgres\"", "\"com.acme\"")
+                .replace("io.stillpoint.postgres.PostgresComponent", component));
+    String entry = "/" + component.replace('.', '/') + ".class";
+    try (FileSystem jar = FileSystems.newFileSystem(to);
+        InputStream in = BundleJar.class.getResourceAsStream(entry)) {
+      Files.createDirectories(jar.getPath(entry).getParent());
+      Files.copy(in, jar.getPath(entry));
+    }
+    return to;
   }
 
   /** Writes the bundle with the given manifest headers replaced. */

@@ -203,6 +203,7 @@ class FaultyBackendIT {
     changing.inject("hang");
     CompletableFuture<Void> call = CompletableFuture.runAsync(changing::get);
     awaitThreadIn("io.stillpoint.system.faulty.Faults", "call");
+    changing.inject("hang no further calls");
     FutureTask<ServiceHandle> command = new FutureTask<>(() -> plugins("update", next, false));
     Thread shell = new Thread(command, "shell");
     shell.start();

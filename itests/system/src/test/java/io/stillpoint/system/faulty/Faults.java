@@ -23,6 +23,9 @@ final class Faults {
   /** Selects the fault for subsequent calls and releases any hanging calls. */
   void inject(String next) {
     fault = next;
+    if (next.equals("hang no further calls")) {
+      return;
+    }
     released.countDown();
     released = new CountDownLatch(1);
   }

@@ -86,6 +86,41 @@ class ConsoleIT {
 
   @Test
   @Tag("browser")
+  @Tag("OPS-19")
+  void addsInstanceAndFollowsItsRollout() throws Exception {
+    browser.open(admin.address());
+    visit("Backends", "Add instance");
+    browser.click("Add instance");
+    signIn(
+        AdminClient.parse(
+                admin.shell(
+                    "operator:create", "ada", "--role=administrator", "--read-items", "--json"))
+            .get("token")
+            .asText());
+    browser.type("dialog [name=name]", "second");
+    browser.type("dialog select", "postgres");
+    String second = TestServer.createDatabase();
+    browser.type("[name='setting:database']", second);
+    browser.type("[name='setting:user']", "postgres");
+    browser.type("[name='setting:port']", "1");
+    browser.click("Test");
+    browser.awaitText("failed, and nothing was saved");
+    browser.type("[name='setting:port']", Integer.toString(TestServer.port()));
+    browser.click("Test");
+    browser.awaitText("The test passed");
+    browser.screenshots("instance-form");
+    browser.click("Save on all servers");
+    browser.awaitText(
+        "Rollout of instance second Completed 1 server.*second Change Remove Serving");
+    browser.screenshots("instance-added");
+    browser.click("Remove second");
+    browser.click("Remove");
+    browser.awaitText("Rollout of the removal of instance second Completed");
+    TestServer.dropDatabase(second);
+  }
+
+  @Test
+  @Tag("browser")
   void completesSwapUnderLoad() throws Exception {
     browser.open(admin.address());
     browser.awaitText("Nothing is running.*No requests yet");
@@ -161,7 +196,7 @@ class ConsoleIT {
       browser.screenshots("plugin-review");
       browser.click("Update now");
       browser.awaitText(
-          "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Drain requests Stop Start Wait for instances Resume requests Save .*Clients saw a pause of");
+          "sqlite 0.1.7 .*Signed by CN=Example Vendor.*Completed Verify Stage Drain requests Stop Start Wait for instances Probe Resume requests Save .*Clients saw a pause of");
       load.awaitAcknowledged();
 
       // The class exists, so the jar passes verification, but it is not an activator.

@@ -338,7 +338,7 @@ class ConsolePagesIT {
     start(FelixServer.start(data, "pg", files));
     createTable("Orders", "");
     try (FelixServer other = FelixServer.start(otherData, "pg", files)) {
-      new AdminClient(other).shell("backend:uninstall", "mongodb");
+      new AdminClient(other).shell("backend:uninstall", "mongodb", "--local");
       visit(
           "servers",
           "2 servers.*this server.*:%d.*1 of \\d+ differ.*mongodb ?differs .*Missing"

@@ -11,6 +11,7 @@ import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.Waits;
+import io.stillpoint.system.dynamics.BundleJar;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,13 +101,23 @@ class GenericHomeIT {
       Files.delete(first.resolve("etc/io.stillpoint.sqlite-local.cfg"));
       Files.write(first.resolve("etc/stillpoint.cfg"), files.get("stillpoint.cfg"));
       a.start();
+      a.command(
+          "backend:install", BundleJar.acme(first.resolve("acme.jar"), "1.0.0", 1, "").toString());
+      files.put(
+          "stillpoint.cfg",
+          List.of("home=" + home, "masterKey=file:" + first.resolve("keys/master.key")));
       try (ServerProcess b = ServerProcess.start(second, files)) {
+        assertTrue(Files.exists(second.resolve("deploy/com.acme.jar")), "it has caught up");
         createTable(b, "Shared");
         for (ServerProcess server : List.of(a, b)) {
           assertTables(server, List.of("After", "Before", "Shared"));
         }
         Workloads.await(
             "both are listed", () -> a.command("server:list").contains(b.endpoint().toString()));
+        a.command(
+            "backend:update", BundleJar.acme(first.resolve("acme.jar"), "1.1.0", 1, "").toString());
+        assertEquals(
+            -1, Files.mismatch(first.resolve("acme.jar"), second.resolve("deploy/com.acme.jar")));
         b.stop();
       }
 

@@ -11,6 +11,9 @@ public record Actor(String source, String user, String address) {
   /** Whoever edited {@code etc/} or {@code deploy/}. */
   public static final Actor FILE = new Actor("file", "", "");
 
+  /** The server, when it acts by itself. */
+  public static final Actor SERVER = new Actor("server", "", "");
+
   /** The length of the longest IPv6 address with brackets and a port. */
   private static final int MAX_ADDRESS_LENGTH = 53;
 

@@ -33,6 +33,9 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   /** The location in Config Admin that lets any bundle receive a configuration. */
   public static final String ANY_BUNDLE = "?";
 
+  /** Ends the name of a shared instance's file, which is not in {@code etc/}. */
+  static final String SHARED_INSTANCE = ".shared.cfg";
+
   /** Matches an innermost {@code ${name}}, {@code ${name:-default}} or {@code ${name:+other}}. */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{}]*?)(?::([-+])([^{}]*))?}");
 
@@ -152,7 +155,8 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   /** Returns what Config Admin is to hold for this file: the values and {@link #URI_PROPERTY}. */
   public Map<String, Object> properties(Path etc) {
     Map<String, Object> properties = new HashMap<>(values);
-    properties.put(URI_PROPERTY, etc.resolve(name).toFile().toURI().toString());
+    Path file = name.endsWith(SHARED_INSTANCE) ? etc.resolveSibling(toString()) : etc.resolve(name);
+    properties.put(URI_PROPERTY, file.toFile().toURI().toString());
     return properties;
   }
 
@@ -164,6 +168,10 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   /** Omits the values. */
   @Override
   public String toString() {
-    return "etc/" + name;
+    return folder() + "/" + name;
+  }
+
+  private String folder() {
+    return name.endsWith(SHARED_INSTANCE) ? ConfigurationFolders.SHARED : "etc";
   }
 }

@@ -43,6 +43,7 @@ public final class ServerKeys {
       SCHEMA
           .declare("home", InstanceKeys.NAME)
           .defaultsTo("local")
+          .role(Setting.Role.PER_SERVER)
           .describedAs(
               "The instance that holds the metadata store. The server cannot start without it, and"
                   + " [refuses a change](configuration.md) once it is in use;"
@@ -66,12 +67,14 @@ public final class ServerKeys {
       SCHEMA
           .declare("masterKey", secret())
           .optional("`keys/master.key` in the data folder")
+          .role(Setting.Role.PER_SERVER)
           .describedAs("The [master key](security.md#the-master-key).");
 
   public static final Setting<Trust> TRUST =
       SCHEMA
           .declare("trust", constantOf(Trust.class))
           .defaultsTo("any")
+          .role(Setting.Role.PER_SERVER)
           .describedAs(
               "[Which jars may be installed](plugins.md#restrict-which-jars-can-be-installed).");
 
@@ -79,19 +82,30 @@ public final class ServerKeys {
       SCHEMA
           .declare("trust.sha256", DIGESTS)
           .defaultsTo("")
+          .role(Setting.Role.PER_SERVER)
           .describedAs("The jars that `trust=pinned` accepts.");
 
   public static final Setting<String> TRUSTED_CERTIFICATES =
       SCHEMA
           .declare("trust.certificates", DIGESTS)
           .defaultsTo("")
+          .role(Setting.Role.PER_SERVER)
           .describedAs("The certificates whose signatures `trust=signed` accepts.");
+
+  public static final Setting<String> REMOTE =
+      SCHEMA
+          .declareFamily("remote.<name>", "[\\w-]+", text("KEY=VALUE pairs, separated by spaces"))
+          .optional("None")
+          .role(Setting.Role.PER_SERVER)
+          .describedAs(
+              "A combination of secrets, files and addresses that [remote operators may use](remote.md#secrets-and-files).");
 
   public static final Setting<Integer> AUDIT_RETENTION_DAYS =
       SCHEMA
           .declare("auditRetentionDays", integer(1, MAX_AUDIT_RETENTION))
           .defaultsTo(90)
           .needsRestart()
+          .role(Setting.Role.PER_SERVER)
           .describedAs("For how many days the archives of the [audit trail](audit.md) are kept.");
 
   public static final Setting<Integer> AUDIT_RETENTION_MIB =
@@ -99,6 +113,7 @@ public final class ServerKeys {
           .declare("auditRetentionMiB", integer(1, MAX_AUDIT_RETENTION))
           .defaultsTo(1024)
           .needsRestart()
+          .role(Setting.Role.PER_SERVER)
           .describedAs(
               "The size in MiB of each audit file's archives, beyond which the oldest are deleted.");
 

@@ -1,5 +1,7 @@
 package io.stillpoint.support.config;
 
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +122,38 @@ public final class Setting<T> {
     return declared.needsRestart;
   }
 
+  /** Returns this setting's element of {@link SettingsSchema#describe}. */
+  Map<String, String> describe() {
+    return Map.of(
+        "key",
+        key,
+        "required",
+        Boolean.toString(isRequired()),
+        "default",
+        Objects.toString(declared.defaultText, Objects.toString(declared.whenAbsent, "")),
+        "allowed",
+        allowed(),
+        "description",
+        description,
+        "role",
+        declared.role.name());
+  }
+
+  /** What a value gives access to. It decides whether a remote operator may set it. */
+  public enum Role {
+    PLAIN,
+    /**
+     * A reference to a secret. This is the default for a {@linkplain SettingTypes#secret secret}.
+     */
+    SECRET,
+    /** Decides where secrets are sent, or how they are protected on the way. */
+    ADDRESS,
+    /** Names a file, or anything else that the server uses with its own rights. */
+    RESOURCE,
+    /** Belongs to one server, and cannot be shared. */
+    PER_SERVER
+  }
+
   SettingsSchema.EmptyValue emptyValue() {
     return declared.schema.emptyValue();
   }
@@ -138,12 +172,20 @@ public final class Setting<T> {
     private @Nullable String overridingProperty;
     private boolean concealed;
     private boolean needsRestart;
+    private Role role;
 
     Builder(SettingsSchema schema, String key, @Nullable KeyPattern family, SettingType<T> type) {
       this.schema = schema;
       this.key = key;
       this.family = family;
       this.type = type;
+      role = type.isSecret() ? Role.SECRET : Role.PLAIN;
+    }
+
+    /** States what the value gives access to. */
+    public Builder<T> role(Role role) {
+      this.role = role;
+      return this;
     }
 
     /** Sets the default, written as in a file. With an empty one, the page shows "None". */

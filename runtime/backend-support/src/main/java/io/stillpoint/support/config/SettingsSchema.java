@@ -3,6 +3,7 @@ package io.stillpoint.support.config;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -97,6 +98,15 @@ public final class SettingsSchema {
       }
     }
     return new SettingValues(this, configuration, overrides);
+  }
+
+  /**
+   * Describes the settings for help and forms, in the order of their declaration. The result has
+   * only types of the JDK, because each bundle has its own copy of this class. The keys are {@code
+   * key}, {@code required}, {@code default}, {@code allowed}, {@code description} and {@code role}.
+   */
+  public List<Map<String, String>> describe() {
+    return settings().stream().map(Setting::describe).toList();
   }
 
   void add(Setting<?> setting) {

@@ -1,5 +1,6 @@
 package io.stillpoint.support.net;
 
+import java.net.URI;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -54,5 +55,14 @@ public final class HostNames {
       }
     }
     return true;
+  }
+
+  /** Returns whether a URL uses HTTPS, or HTTP with a literal name of the loopback interface. */
+  public static boolean isConfidential(URI url) {
+    String host = url.getHost();
+    return host != null
+        && ("https".equals(url.getScheme())
+            || ("http".equals(url.getScheme())
+                && host.matches("localhost|127(\\.\\d+){3}|\\[::1]")));
   }
 }

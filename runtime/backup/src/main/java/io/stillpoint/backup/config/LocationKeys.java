@@ -40,18 +40,21 @@ record LocationKeys(
               .declare("store", LOCATION)
               .defaultsTo("store")
               .concealed()
+              .role(Setting.Role.RESOURCE)
               .describedAs(
                   "The backup store. A directory is absolute or relative to the data folder."),
           SCHEMA
               .declare("store.endpoint", ENDPOINT)
               .optional("Amazon S3")
               .concealed()
+              .role(Setting.Role.ADDRESS)
               .describedAs(
                   "The URL of an S3-compatible server; requests then use path style."
                       + " `AWS_ENDPOINT_URL` is ignored."),
           SCHEMA
               .declare("store.region", REGION)
               .defaultsTo(DEFAULT_REGION)
+              .role(Setting.Role.ADDRESS)
               .describedAs("The region of the store's bucket."),
           SCHEMA
               .declare("store.accessKey", ACCESS_KEY)
@@ -68,6 +71,7 @@ record LocationKeys(
           SCHEMA
               .declareFamily("bucket.<name>.location", BUCKET_NAME, LOCATION)
               .concealed()
+              .role(Setting.Role.RESOURCE)
               .describedAs(
                   "The location behind the name that clients send to"
                       + " [import and export](migrating-from-dynamodb.md#let-clients-import-and-export)."),
@@ -75,10 +79,12 @@ record LocationKeys(
               .declareFamily("bucket.<name>.endpoint", BUCKET_NAME, ENDPOINT)
               .optional("Amazon S3")
               .concealed()
+              .role(Setting.Role.ADDRESS)
               .describedAs("As for the store."),
           SCHEMA
               .declareFamily("bucket.<name>.region", BUCKET_NAME, REGION)
               .defaultsTo(DEFAULT_REGION)
+              .role(Setting.Role.ADDRESS)
               .describedAs("As for the store."),
           SCHEMA
               .declareFamily("bucket.<name>.accessKey", BUCKET_NAME, ACCESS_KEY)

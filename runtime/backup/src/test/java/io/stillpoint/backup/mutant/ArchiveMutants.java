@@ -20,7 +20,10 @@ final class ArchiveMutants {
                 "overlooks the write notices of other servers",
                 IDLE + "archivesWriteOfServerThatDiesAfterItsCommit",
                 "OPS-18/restored")
-            .edit("catalog/NoticeBoard.java", "tables.addAll(CODEC.decode(entry.value()));", ""),
+            .edit(
+                "catalog/NoticeBoard.java",
+                "tables.addAll(CODEC.decode(entry.value()));",
+                "tables.addAll(CODEC.decode(entry.value())); tables.retainAll(posted.keySet());"),
         Mutant.ofEngine(
                 "acknowledges a write that has outlasted its notice",
                 IDLE + "archivesWriteOfServerThatWasPausedUntilItsNoticeHadGone",

@@ -29,6 +29,13 @@ public interface ChangeGuard {
   /** Returns whether an instance holds tables, or a metadata store that has been used. */
   boolean holdsData(String instance);
 
+  /**
+   * Returns why the deployment cannot do without an instance, if so. Blocks for some seconds.
+   *
+   * @throws AdminException if the metadata store is unavailable
+   */
+  Optional<String> removalProblem(String instance);
+
   /** Returns why an instance cannot become the home instance now, or empty if it can. */
   Optional<String> homeProblem(String instance);
 

@@ -25,7 +25,7 @@ public interface InstanceControl {
     }
   }
 
-  /** Parks new requests until it is closed, for at most 10 seconds. Not thread safe. */
+  /** Parks new requests until it is closed, for at most 25 seconds. Not thread safe. */
   @ProviderType
   interface Suspension extends AutoCloseable {
     /** Returns the number of requests in flight on the instance. */

@@ -3,6 +3,7 @@ package io.stillpoint.engine.admin;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -31,6 +32,7 @@ public interface Servers {
    * @param masterKeys the fingerprints of the master keys that the server can read
    * @param lastContact by that server's clock
    * @param self whether this is the server that answers
+   * @param activity empty if the server's version does not report it
    */
   record Summary(
       String id,
@@ -42,7 +44,8 @@ public interface Servers {
       List<String> findings,
       List<String> masterKeys,
       Instant lastContact,
-      boolean self) {
+      boolean self,
+      Optional<Activity> activity) {
 
     /** Returns whether the server has stopped reporting without shutting down. */
     public boolean isUnreachable() {
@@ -51,7 +54,24 @@ public interface Servers {
   }
 
   /** The result of a server's health checks, with the values that {@link Summary} describes. */
-  record Health(Status status, List<String> findings) {}
+  record Health(Status status, List<Finding> findings) {}
+
+  /** A result of a health check that is a warning or, if {@code failed}, worse. */
+  record Finding(String check, boolean failed, String detail) {}
+
+  /**
+   * What a server adds to the view of the whole deployment.
+   *
+   * @param settings as in {@link DeploymentTarget#settingDigests}
+   * @param requestsPerSecond the sum over all its tables
+   * @param tables the 50 busiest; likewise the access keys
+   */
+  record Activity(
+      List<Finding> findings,
+      Map<String, String> settings,
+      double requestsPerSecond,
+      List<Usage.Traffic> tables,
+      List<Usage.Traffic> accessKeys) {}
 
   /** The service from which a server learns its own health. May block for a few seconds. */
   interface HealthSource {
@@ -62,10 +82,21 @@ public interface Servers {
   Summary self();
 
   /**
+   * Like {@link #self}, but with the health that it last reported to the others. Does not block.
+   */
+  Summary selfWithoutChecks();
+
+  /**
    * Lists the other servers by ID. A server leaves the list when it shuts down, or after a day
    * without contact.
    */
   List<Summary> others();
+
+  /**
+   * Returns the last result of {@link #others}, which a server asks for every 10 seconds. Does not
+   * block.
+   */
+  List<Summary> lastKnownOthers();
 
   /**
    * Moves the metadata store to an instance while item requests continue. Does nothing if it is

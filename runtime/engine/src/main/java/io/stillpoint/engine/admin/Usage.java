@@ -26,7 +26,19 @@ public interface Usage {
       double readUnitsPerSecond,
       double writeUnitsPerSecond,
       double throttlesPerSecond,
-      double busySeconds) {}
+      double busySeconds) {
+    /** Adds the traffic of another server. */
+    public Traffic plus(Traffic other) {
+      return new Traffic(
+          account,
+          name,
+          requestsPerSecond + other.requestsPerSecond,
+          readUnitsPerSecond + other.readUnitsPerSecond,
+          writeUnitsPerSecond + other.writeUnitsPerSecond,
+          throttlesPerSecond + other.throttlesPerSecond,
+          busySeconds + other.busySeconds);
+    }
+  }
 
   /**
    * A partition key's recent traffic, estimated from a sample.

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,16 @@ public final class InstanceQuarantine {
     if (current != null) {
       current.setQuarantine(reason);
       services.notifyListeners(instance);
+    }
+  }
+
+  /** Returns the last violation if the current service has had too many, even on the home. */
+  Optional<String> tripCause(String instance) {
+    synchronized (breakers) {
+      return Optional.ofNullable(breakers.get(instance))
+          .filter(
+              breaker -> breaker.isQuarantined() && breaker.service() == services.storage(instance))
+          .map(CircuitBreakerState::cause);
     }
   }
 

@@ -38,4 +38,9 @@ public record OptionalBundle<S>(BundleContext context, String jarName, Class<S> 
         .map(context::getService)
         .orElseThrow(() -> new IOException(jarName + " has not started yet."));
   }
+
+  /** Returns whether a bundle is one of those that are installed on first use. */
+  public static boolean isOptional(Bundle bundle) {
+    return bundle.getLocation().contains("/lib/optional/");
+  }
 }

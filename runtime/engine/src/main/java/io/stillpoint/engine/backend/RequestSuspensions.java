@@ -13,7 +13,11 @@ import org.slf4j.LoggerFactory;
 
 /** Suspends and drains the requests of instances whose bundle is being replaced. Thread safe. */
 public final class RequestSuspensions {
-  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  /**
+   * Outlasts the wait for a new version and a rollback, and is shorter than the AWS SDKs' read
+   * timeouts.
+   */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(25);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
   private static final Logger LOG = LoggerFactory.getLogger(RequestSuspensions.class);

@@ -4,6 +4,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -103,5 +104,31 @@ public final class IdentityGuard implements ChangeGuard {
     } catch (ServiceException | StorageException e) {
       throw new AdminException(Throwables.message(e));
     }
+  }
+
+  @Override
+  public Optional<String> removalProblem(String instance) {
+    return AdminErrors.translate("table:list", () -> findUse(instance))
+        .map(use -> "'" + instance + "' " + use);
+  }
+
+  private Optional<String> findUse(String instance) {
+    if (isHome(instance)) {
+      return Optional.of("holds the metadata store. Run home:move first.");
+    }
+    // Swaps first, because one that finishes leaves a table.
+    boolean inSwap =
+        new SwapRecords(registry)
+            .listOpen().stream()
+                .flatMap(swap -> swap.members().stream())
+                .anyMatch(
+                    member -> member.source().equals(instance) || member.target().equals(instance));
+    if (!registry.tablesOn(instance, Deadline.after(TIMEOUT)).isEmpty()) {
+      return Optional.of("holds tables. Swap or delete them first.");
+    }
+    return inSwap
+        ? Optional.of(
+            "holds a copy of a table that is being swapped. Run swap:finish or swap:abort first.")
+        : Optional.empty();
   }
 }

@@ -37,6 +37,30 @@ public record Metadata(NameRegistry registry) {
     }
   }
 
+  /** Inserts or replaces a row, unless it has the value already. Fails if it changes meanwhile. */
+  public void put(String collection, String key, Bytes value) {
+    Optional<VersionedRow> row = get(collection, key);
+    if (row.isEmpty() || !row.get().value().equals(value)) {
+      replace(collection, key, row, value);
+    }
+  }
+
+  /**
+   * Writes a row if it is still as it was read.
+   *
+   * @param read empty if the row was absent
+   * @throws StaleRevisionException if it has changed
+   */
+  public void replace(String collection, String key, Optional<VersionedRow> read, Bytes value) {
+    call(
+        (store, deadline) ->
+            read.isEmpty()
+                ? store.keyValues().create(collection, key, value, deadline)
+                : store
+                    .keyValues()
+                    .update(collection, key, read.get().revision(), value, deadline));
+  }
+
   public void delete(String collection, String key) {
     try (Lease<CoordinationStore> lease = registry.lease()) {
       get(collection, key)

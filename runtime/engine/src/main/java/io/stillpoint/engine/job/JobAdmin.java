@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -166,10 +167,10 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   @Override
   public JobSummary await(String id, Predicate<JobSummary> keepWaiting) {
-    Handle found = find(id);
+    Handle found = acrossHomeRestart(() -> find(id));
     Deadline nextReport = Deadline.after(REPORT_INTERVAL);
     while (true) {
-      JobSummary job = run(found::read);
+      JobSummary job = acrossHomeRestart(() -> run(found::read));
       if (!job.stage().isInProgress()) {
         return job;
       }
@@ -181,6 +182,22 @@ public final class JobAdmin implements Jobs, MetricSource {
       }
       if (!Wait.pause(POLL_INTERVAL)) {
         return job;
+      }
+    }
+  }
+
+  /** Repeats a read that fails while the home instance's bundle or settings are being replaced. */
+  private <T> T acrossHomeRestart(Supplier<T> read) {
+    BooleanSupplier restarting =
+        () -> monitor.registry().backends().suspensions().find(monitor.registry().home()) != null;
+    while (true) {
+      boolean wasRestarting = restarting.getAsBoolean();
+      try {
+        return read.get();
+      } catch (AdminException e) {
+        if (!(wasRestarting || restarting.getAsBoolean()) || !Wait.pause(POLL_INTERVAL)) {
+          throw e;
+        }
       }
     }
   }

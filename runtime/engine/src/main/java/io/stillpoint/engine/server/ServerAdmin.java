@@ -5,9 +5,13 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.catalog.HomeMover;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry;
@@ -26,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +59,8 @@ public final class ServerAdmin implements Servers {
   /** How long after the engine's start a backend may still be registering its instances. */
   private static final Duration STARTUP = Duration.ofSeconds(15);
 
+  private static final int BUSIEST = 50;
+
   private final BundleContext context;
   private final NameRegistry registry;
   private final KeyRing keys;
@@ -68,7 +75,9 @@ public final class ServerAdmin implements Servers {
   private volatile @Nullable Countdown nextCheck;
 
   private volatile Health lastHealth =
-      new Health(Status.FAILED, List.of("The server is starting."));
+      new Health(Status.FAILED, List.of(new Finding("startup", true, "The server is starting.")));
+
+  private volatile List<Summary> lastKnownOthers = List.of();
 
   /** The instances in the last report, or null before the first. Changed while synchronized. */
   private volatile @Nullable Map<String, Reach> reported;
@@ -76,8 +85,17 @@ public final class ServerAdmin implements Servers {
   /** A starting server fails its checks, so it reports at up to this many ticks until it passes. */
   private int quickReports = 60;
 
+  /** The bundles and settings in the last report. A change is reported at once. */
+  private volatile List<Map<String, String>> reportedSetup = List.of();
+
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable HealthSource healthSource;
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  volatile @Nullable RequestStatistics statistics;
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  volatile @Nullable DeploymentTarget target;
 
   @Activate
   public ServerAdmin(
@@ -108,12 +126,24 @@ public final class ServerAdmin implements Servers {
 
   @Override
   public List<Summary> others() {
-    return AdminErrors.translate(
-        "server:list",
-        () ->
-            servers.others(Deadline.after(TIMEOUT)).stream()
-                .map(ServerReports::toSummary)
-                .toList());
+    return AdminErrors.translate("server:list", this::readOthers);
+  }
+
+  @Override
+  public Summary selfWithoutChecks() {
+    return describeSelf(lastHealth);
+  }
+
+  @Override
+  public List<Summary> lastKnownOthers() {
+    return lastKnownOthers;
+  }
+
+  private List<Summary> readOthers() {
+    List<Summary> others =
+        servers.others(Deadline.after(TIMEOUT)).stream().map(ServerReports::toSummary).toList();
+    lastKnownOthers = others;
+    return others;
   }
 
   @Override
@@ -147,7 +177,7 @@ public final class ServerAdmin implements Servers {
     ifShared(
         () -> {
           // Purges expired rows, and fails before the checks run if the store is unavailable.
-          servers.others(Deadline.after(TIMEOUT));
+          readOthers();
           lastHealth = checkHealth();
           boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
           quickReports = starting ? Math.max(0, quickReports - 1) : 0;
@@ -159,7 +189,7 @@ public final class ServerAdmin implements Servers {
   private void reportChangedInstances() {
     ifShared(
         () -> {
-          if (!reach().equals(reported)) {
+          if (!reach().equals(reported) || !setup().equals(reportedSetup)) {
             report();
           }
         });
@@ -177,9 +207,19 @@ public final class ServerAdmin implements Servers {
 
   private synchronized void report() {
     Map<String, Reach> instances = reach();
+    List<Map<String, String>> setup = setup();
     servers.put(
         ServerReports.toReport(describeSelf(lastHealth), instances), Deadline.after(TIMEOUT));
     reported = instances;
+    reportedSetup = setup;
+  }
+
+  private List<Map<String, String>> setup() {
+    return List.of(bundleVersions(), settingDigests());
+  }
+
+  private Map<String, String> settingDigests() {
+    return Optional.ofNullable(target).map(DeploymentTarget::settingDigests).orElse(Map.of());
   }
 
   private Map<String, Reach> reach() {
@@ -214,26 +254,47 @@ public final class ServerAdmin implements Servers {
     return source == null
         ? new Health(
             address().isEmpty() ? Status.FAILED : Status.WARNING,
-            List.of("The console bundle is not running."))
+            List.of(new Finding("console", false, "The console bundle is not running.")))
         : source.health();
   }
 
-  private Summary describeSelf(Health health) {
+  private Map<String, String> bundleVersions() {
     Map<String, String> bundles = new TreeMap<>();
     for (Bundle bundle : context.getBundles()) {
-      bundles.put(String.valueOf(bundle.getSymbolicName()), bundle.getVersion().toString());
+      // Identical servers differ in which optional bundles they have needed so far.
+      if (!OptionalBundle.isOptional(bundle)) {
+        bundles.put(String.valueOf(bundle.getSymbolicName()), bundle.getVersion().toString());
+      }
     }
+    return bundles;
+  }
+
+  private Summary describeSelf(Health health) {
     return new Summary(
         servers.id(),
         host(),
         address(),
         context.getBundle().getVersion().toString(),
-        bundles,
+        bundleVersions(),
         health.status(),
-        health.findings(),
+        health.findings().stream()
+            .map(finding -> finding.check() + ": " + finding.detail())
+            .toList(),
         keys.rotation().fingerprints(),
         registry.clock().instant(),
-        true);
+        true,
+        Optional.of(activity(health)));
+  }
+
+  private Activity activity(Health health) {
+    Optional<Usage> usage = Optional.ofNullable(statistics).map(RequestStatistics::usage);
+    List<Usage.Traffic> tables = usage.map(Usage::tables).orElse(List.of());
+    return new Activity(
+        health.findings(),
+        settingDigests(),
+        tables.stream().mapToDouble(Usage.Traffic::requestsPerSecond).sum(),
+        tables.stream().limit(BUSIEST).toList(),
+        usage.map(Usage::accessKeys).orElse(List.of()).stream().limit(BUSIEST).toList());
   }
 
   private static String host() {

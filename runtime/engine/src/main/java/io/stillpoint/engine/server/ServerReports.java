@@ -7,6 +7,7 @@ import io.stillpoint.engine.catalog.ServerRegistry.Peer;
 import io.stillpoint.engine.catalog.ServerRegistry.Reach;
 import io.stillpoint.engine.catalog.ServerRegistry.Report;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Converts between a server's summary and its report in the metadata store. */
@@ -25,7 +26,8 @@ final class ServerReports {
             server.bundles(),
             server.health().name(),
             server.findings(),
-            server.masterKeys()));
+            server.masterKeys(),
+            server.activity().orElse(null)));
   }
 
   /** Reads a stored status. One that only a newer server knows is shown as a warning. */
@@ -48,6 +50,7 @@ final class ServerReports {
         details.findings(),
         details.masterKeys(),
         peer.report().contact(),
-        false);
+        false,
+        Optional.ofNullable(details.activity()));
   }
 }

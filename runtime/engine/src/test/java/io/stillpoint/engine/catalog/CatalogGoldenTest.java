@@ -101,13 +101,15 @@ class CatalogGoldenTest {
             Map.of("a", "1.0", "b", "2.0"),
             "WARN",
             List.of("one", "two"),
-            List.of("k1"));
+            List.of("k1"),
+            null);
     assertSameBytes(
         "server-report.json",
         new ServerRegistry.Report("s1", day(1), instances, full),
         ServerRegistry.codec("s1"));
     var empty =
-        new ServerDetails("h", "http://h:8000", "0.1.0", Map.of(), "WARN", List.of(), List.of());
+        new ServerDetails(
+            "h", "http://h:8000", "0.1.0", Map.of(), "WARN", List.of(), List.of(), null);
     assertSameBytes(
         "server-report.earlier.json",
         new ServerRegistry.Report("s1", day(1), null, empty),

@@ -3,8 +3,10 @@ package io.stillpoint.engine.server;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.deadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
+import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry.Peer;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -80,6 +82,13 @@ class ServerReportsTest {
         List.of("disk: full"),
         List.of(),
         contact,
-        false);
+        false,
+        Optional.of(
+            new Servers.Activity(
+                List.of(new Servers.Finding("disk", false, "full")),
+                Map.of("default", "1f"),
+                2.5,
+                List.of(new Usage.Traffic("000000000000", "Music", 2.5, 1, 0.5, 0, 0.01)),
+                List.of())));
   }
 }

@@ -4,6 +4,7 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.ServerKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ public final class DefaultFiles {
       # Server-wide settings. Changes take effect without a restart.
 
       # The backend instance that holds the metadata store. The server cannot start without it.
-      # Choose it before you create the first table or access key.
+      # Choose it before you create the first table or access key; later, use home:move.
       home=local
 
       # Placement of new tables: the most specific place.<name pattern>=<instance> wins, then default,
@@ -93,7 +94,7 @@ public final class DefaultFiles {
     List<String> pids = new ArrayList<>();
     IOException unreadable = null;
     try {
-      for (Path path : ConfigurationFile.list(etc)) {
+      for (Path path : new ConfigurationFolders(etc, System::getProperty).list()) {
         try {
           ConfigurationFile file = new ConfigurationFile(path.getFileName().toString(), read(path));
           if (file.instance().equals(instance)) {

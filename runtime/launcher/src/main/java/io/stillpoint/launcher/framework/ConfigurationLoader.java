@@ -4,6 +4,7 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ConfigurationFolders;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ public final class ConfigurationLoader implements BundleActivator {
 
   /** Loads the instances last, so that none opens its database unless all other files are in. */
   private void loadAll(BundleContext context, ServiceReference<?> admin) throws IOException {
-    List<Path> files = ConfigurationFile.list(etc);
+    List<Path> files = new ConfigurationFolders(etc, context::getProperty).list();
     for (Path file : files) {
       if (!ConfigurationFile.hasLabel(file)) {
         load(file, context, admin);
@@ -95,7 +96,7 @@ public final class ConfigurationLoader implements BundleActivator {
   private void load(Path path, BundleContext context, ServiceReference<?> admin)
       throws IOException {
     try {
-      ConfigurationFile file = ConfigurationFile.read(path, context::getProperty);
+      ConfigurationFile file = new ConfigurationFolders(etc, context::getProperty).read(path);
       Object configuration = getConfiguration(file, context, admin);
       admin
           .getBundle()

@@ -46,6 +46,9 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private static final String REQUEST_HANDLER = "io.stillpoint.engine.request.RequestHandler";
   private static final String SERVING_INSTANCES = "io.stillpoint.engine.admin.ServingInstances";
 
+  /** Selects the service that the plugins bundle registers while the server catches up. */
+  private static final String CATCHING_UP = "(stillpoint.catchingUp=true)";
+
   private final BundleContext context;
   private final Bundle framework;
   private final String home;
@@ -73,7 +76,8 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     Readiness readiness = new Readiness(context, home);
     String filter =
         Stream.of(STORAGE_ENGINE, REQUEST_HANDLER, SERVING_INSTANCES, SIGNATURE_POLICY, ENDPOINT)
-            .collect(Collectors.joining(")(objectClass=", "(|(objectClass=", "))"));
+            .collect(
+                Collectors.joining(")(objectClass=", "(|" + CATCHING_UP + "(objectClass=", "))"));
     try {
       context.addBundleListener(readiness);
       context.addServiceListener(readiness, filter);
@@ -352,7 +356,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
               + "' yet"
               + withReason(aboutHome(instances, "stillpoint.engine.problems")));
     }
-    return keys();
+    State keys = keys();
+    boolean catchingUp = find(null, CATCHING_UP) != null;
+    return keys.ready() && catchingUp
+        ? new State(
+            ExitStatus.STORAGE, false, "the plugins, instances and settings of the deployment")
+        : keys;
   }
 
   /** Returns the home instance's reason in a property that lists {@code NAME: REASON}, or "". */

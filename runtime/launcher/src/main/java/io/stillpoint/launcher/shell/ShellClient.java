@@ -2,7 +2,6 @@ package io.stillpoint.launcher.shell;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -10,11 +9,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 
 /**
  * Sends commands to a running server and prints their output. A frame is a type byte, a length and
@@ -33,31 +29,29 @@ public final class ShellClient implements AutoCloseable {
 
   private static final int MAX_FRAME_BYTES = 1 << 24;
 
-  private final SocketChannel channel;
-  private final DataInputStream in;
+  private final ShellTarget.Session session;
   private final OutputStream out;
   private final OutputStream err;
   private final ProgressDisplay progress;
 
-  private ShellClient(SocketChannel channel, OutputStream out, OutputStream err) {
-    this.channel = channel;
-    this.in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
+  private ShellClient(ShellTarget.Session session, OutputStream out, OutputStream err) {
+    this.session = session;
     this.out = out;
     this.err = err;
     this.progress = new ProgressDisplay(err, Boolean.getBoolean(PROGRESS_BAR));
   }
 
   /**
-   * Runs one command on the server of a data folder.
+   * Runs one command.
    *
    * @return the command's exit status
    * @throws LaunchException if no server is running or the connection is lost
    */
-  public static int exec(Path data, String command) throws LaunchException {
-    try (ShellClient client = connect(data)) {
+  public static int exec(ShellTarget server, String command) throws LaunchException {
+    try (ShellClient client = connect(server)) {
       return client.run(command);
     } catch (IOException e) {
-      throw connectionLost(data, e);
+      throw connectionLost(server, e);
     }
   }
 
@@ -68,19 +62,19 @@ public final class ShellClient implements AutoCloseable {
    * @return the last command's exit status
    * @throws LaunchException if no server is running or the connection is lost
    */
-  public static int interactive(Path data) throws LaunchException {
+  public static int interactive(ShellTarget server) throws LaunchException {
     try {
-      return Boolean.getBoolean(TERMINAL) ? TerminalShell.run(data) : runPipedInput(data);
+      return Boolean.getBoolean(TERMINAL) ? TerminalShell.run(server) : runPipedInput(server);
     } catch (IOException e) {
-      throw connectionLost(data, e);
+      throw connectionLost(server, e);
     }
   }
 
-  private static int runPipedInput(Path data) throws LaunchException, IOException {
+  private static int runPipedInput(ShellTarget server) throws LaunchException, IOException {
     Charset charset =
         Charset.forName(System.getProperty("native.encoding", Charset.defaultCharset().name()));
     int status = ExitStatus.OK.code();
-    try (ShellClient client = connect(data)) {
+    try (ShellClient client = connect(server)) {
       BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, charset));
       while (true) {
         String line = lines.readLine();
@@ -95,20 +89,21 @@ public final class ShellClient implements AutoCloseable {
   }
 
   /** Opens a session that prints to this process's standard streams. */
-  static ShellClient connect(Path data) throws LaunchException {
-    return connect(data, System.out, System.err);
+  static ShellClient connect(ShellTarget server) throws LaunchException {
+    return connect(server, System.out, System.err);
   }
 
-  static ShellClient connect(Path data, OutputStream out, OutputStream err) throws LaunchException {
-    return new ShellClient(ServerConnection.connect(data), out, err);
+  static ShellClient connect(ShellTarget server, OutputStream out, OutputStream err)
+      throws LaunchException {
+    return new ShellClient(server.connect(), out, err);
   }
 
-  static LaunchException connectionLost(Path data, IOException e) {
+  static LaunchException connectionLost(ShellTarget server, IOException e) {
     return new LaunchException(
         ExitStatus.FAILED,
         e instanceof EOFException
-            ? "the server on " + data + " closed the connection before the command finished"
-            : "the connection to the server on " + data + " failed: " + e.getMessage());
+            ? "the server on " + server + " closed the connection before the command finished"
+            : "the connection to the server on " + server + " failed: " + e.getMessage());
   }
 
   /**
@@ -117,30 +112,15 @@ public final class ShellClient implements AutoCloseable {
    * @return the command's exit status
    * @throws IOException if the connection closes first
    */
-  int run(String command) throws IOException {
-    byte[] line = command.getBytes(StandardCharsets.UTF_8);
-    ByteBuffer frame = ByteBuffer.allocate(1 + Integer.BYTES + line.length);
-    frame.put((byte) 'C').putInt(line.length).put(line).flip();
+  int run(String command) throws IOException, LaunchException {
     try {
-      while (frame.hasRemaining()) {
-        channel.write(frame);
-      }
-    } catch (IOException e) {
-      // A server that rejects a connection sends the reason and closes without reading.
-      try {
-        return readResponse();
-      } catch (IOException noResponse) {
-        throw e;
-      }
-    }
-    try {
-      return readResponse();
+      return session.run(command, this::readResponse);
     } finally {
       progress.clear();
     }
   }
 
-  private int readResponse() throws IOException {
+  private int readResponse(DataInputStream in) throws IOException {
     while (true) {
       byte type = in.readByte();
       int length = in.readInt();
@@ -181,6 +161,6 @@ public final class ShellClient implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    session.close();
   }
 }

@@ -36,20 +36,18 @@ final class TerminalShell {
   /** The conventional exit status after Ctrl-C (128 + SIGINT). */
   private static final int INTERRUPTED = 130;
 
-  private static final String HISTORY = "shell.history";
-
-  private final Path data;
+  private final ShellTarget server;
   private final Terminal terminal;
   private ShellClient client;
 
-  TerminalShell(Path data, Terminal terminal) throws LaunchException {
-    this.data = data;
+  TerminalShell(ShellTarget server, Terminal terminal) throws LaunchException {
+    this.server = server;
     this.terminal = terminal;
-    this.client = ShellClient.connect(data);
+    this.client = ShellClient.connect(server);
   }
 
   /** Runs until the user quits, and returns the last command's exit status. */
-  static int run(Path data) throws LaunchException, IOException {
+  static int run(ShellTarget server) throws LaunchException, IOException {
     // Suppress JLine's harmless warnings about limited terminals.
     Logger.getLogger("org.jline").setLevel(Level.OFF);
     try (Terminal terminal =
@@ -59,7 +57,7 @@ final class TerminalShell {
             // The stty provider is sufficient and needs no native library.
             .provider(TerminalBuilder.PROP_PROVIDER_EXEC)
             .build()) {
-      return new TerminalShell(data, terminal).loop();
+      return new TerminalShell(server, terminal).loop();
     }
   }
 
@@ -84,7 +82,7 @@ final class TerminalShell {
         .writer()
         .println(
             "Connected to the server on "
-                + data
+                + server
                 + ". Tab completes, 'help' lists the commands, 'exit' quits.");
     int status = ExitStatus.OK.code();
     while (true) {
@@ -108,7 +106,7 @@ final class TerminalShell {
 
   /** Stores the history in an owner-only file, since commands may contain sensitive data. */
   private void enableHistory(LineReader reader) {
-    Path file = data.resolve("run").resolve(HISTORY);
+    Path file = server.history();
     try {
       if (!Files.exists(file)) {
         Files.createFile(
@@ -138,9 +136,12 @@ final class TerminalShell {
     int status;
     try {
       status = running.run(line);
+    } catch (LaunchException e) {
+      terminal.writer().println(e.getMessage());
+      status = e.status().code();
     } catch (IOException e) {
       if (ended.compareAndSet(false, true)) {
-        throw ShellClient.connectionLost(data, e);
+        throw ShellClient.connectionLost(server, e);
       }
       terminal.writer().println();
       status = INTERRUPTED;
@@ -148,7 +149,7 @@ final class TerminalShell {
       terminal.handle(Terminal.Signal.INT, before);
     }
     if (!ended.compareAndSet(false, true)) {
-      client = ShellClient.connect(data);
+      client = ShellClient.connect(server);
     }
     return status;
   }
@@ -158,7 +159,7 @@ final class TerminalShell {
     String typed = line.line().substring(0, line.cursor());
     // Use a separate connection, so that completion cannot block or break the session.
     try (ShellClient completionClient =
-        ShellClient.connect(data, found, OutputStream.nullOutputStream())) {
+        ShellClient.connect(server, found, OutputStream.nullOutputStream())) {
       if (completionClient.run("server:complete " + GogoSyntax.quote(typed))
           != ExitStatus.OK.code()) {
         return;

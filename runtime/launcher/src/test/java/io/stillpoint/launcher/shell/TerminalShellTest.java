@@ -61,7 +61,7 @@ class TerminalShellTest {
       Thread serving = new Thread(() -> serve(server), "server");
       serving.start();
       System.setOut(new PrintStream(new Interrupting(terminal), true));
-      TerminalShell shell = new TerminalShell(data, terminal);
+      TerminalShell shell = new TerminalShell(new LocalServer(data), terminal);
       assertEquals(7, shell.run("first"), "the exit status had already arrived");
       assertEquals(7, shell.run("second"), "the next command runs");
     } finally {

@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.config;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceControl;
@@ -9,7 +10,9 @@ import io.stillpoint.plugins.config.Configurations.Running;
 import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Threads;
+import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.ServerKeys;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,10 +50,16 @@ import org.slf4j.LoggerFactory;
  * reconsiders the others at every poll. Components with a single configuration validate their own
  * values, and report through {@link ConfigurationStatus}.
  */
-@Component(service = ConfigurationFiles.class, immediate = true)
+@Component(
+    service = {ConfigurationFiles.class, ConfigurationWatcher.class},
+    immediate = true)
 public final class ConfigurationWatcher implements ConfigurationFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatcher.class);
   private static final long POLL_INTERVAL_MILLIS = 250;
+
+  /** Covers an instance's trial, its restart and a return to the old settings. */
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(150);
+
   private static final String BACKUP_PID = "io.stillpoint.backup";
   private static final List<String> SINGLE_PIDS =
       List.of(ServerKeys.PID, "io.stillpoint.http", "io.stillpoint.admin", BACKUP_PID);
@@ -62,10 +72,18 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private record Reading(ConfigurationFile file, long modified, String error) {}
 
   private final Configurations configurations;
+  private final ConfigurationFolders folders;
   private final InstanceControl engine;
   private final ChangeGuard guard;
   private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-config", 1);
+
+  /** The last reading whose changes have all been applied or refused. */
+  private volatile List<Reading> inEffect = List.of();
+
   private volatile Map<String, String> refusals = Map.of();
+
+  /** The configuration whose shared keys are being changed on purpose, or null. */
+  private volatile @Nullable String changingPid;
 
   // The remaining fields are confined to the poller.
   private final Map<Reading, InstanceUpdate> updates = new HashMap<>();
@@ -80,6 +98,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       @Reference ChangeGuard guard) {
     configurations =
         new Configurations(context, admin, Path.of(context.getProperty("stillpoint.etc")));
+    folders = new ConfigurationFolders(configurations.etc(), context::getProperty);
     this.engine = engine;
     this.guard = guard;
     Future<?> unused =
@@ -110,6 +129,59 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     return problems;
   }
 
+  public ConfigurationFolders folders() {
+    return folders;
+  }
+
+  /**
+   * Returns the values of a configuration without a label, as this server last read them. Does not
+   * block.
+   */
+  public Map<String, String> values(String pid) {
+    return inEffect.stream()
+        .map(Reading::file)
+        .filter(file -> !file.hasLabel() && file.pid().equals(pid))
+        .findAny()
+        .map(ConfigurationFile::values)
+        .orElse(Map.of());
+  }
+
+  /**
+   * Replaces a shared file, and waits until the change is applied. One thread at a time may call
+   * this.
+   *
+   * @param values none to delete the file
+   * @return why the change was refused, in which case the file stays as it is now
+   */
+  public Optional<String> applyShared(Path path, Map<String, String> values) throws IOException {
+    ConfigurationFile file = ConfigurationFolders.readShared(path);
+    changingPid = file.pid();
+    try {
+      if (!file.values().equals(values)) {
+        ConfigurationFolders.writeShared(path, values);
+      }
+      Deadline deadline = Deadline.after(APPLY_TIMEOUT);
+      while (!read().equals(inEffect)) {
+        if (deadline.hasPassed() || !Wait.pause(Duration.ofMillis(POLL_INTERVAL_MILLIS / 5))) {
+          return Optional.of("The change did not take effect in time; see health:check.");
+        }
+      }
+      return Optional.ofNullable(refusals.get(file.toString()));
+    } finally {
+      changingPid = null;
+    }
+  }
+
+  /**
+   * Tries the settings of an instance without changing it, and returns why they do not work.
+   * Blocks.
+   */
+  public Optional<String> test(ConfigurationFile file) throws IOException {
+    try (InstanceUpdate update = new InstanceUpdate(configurations, engine, guard, file)) {
+      return update.test();
+    }
+  }
+
   private void poll() {
     try {
       List<Reading> files = read();
@@ -123,6 +195,11 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
         }
         lastReconciled = files;
         publish(reconcile(files));
+        // An update without a refusal is still being tried.
+        if (updates.keySet().stream()
+            .allMatch(reading -> refusals.containsKey(reading.file().toString()))) {
+          inEffect = files;
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -147,11 +224,10 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
 
   private List<Reading> read() throws IOException {
     List<Reading> files = new ArrayList<>();
-    for (Path path : ConfigurationFile.list(configurations.etc())) {
+    for (Path path : folders.list()) {
       long modified = path.toFile().lastModified();
       try {
-        ConfigurationFile file =
-            ConfigurationFile.read(path, configurations.context()::getProperty);
+        ConfigurationFile file = folders.read(path);
         files.add(new Reading(file, modified, ""));
       } catch (IOException e) {
         String reason =
@@ -269,7 +345,10 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     ConfigurationFile old = running == null ? null : running.file();
     if (file.pid().equals(ServerKeys.PID)) {
       problem = serverProblem(file, old == null ? Map.of() : old.values());
-    } else if (old != null && file.pid().equals(BACKUP_PID) && file.values().isEmpty()) {
+    } else if (old != null
+        && file.pid().equals(BACKUP_PID)
+        && folders.ownSettings(BACKUP_PID).isEmpty()
+        && !file.values().keySet().containsAll(old.values().keySet())) {
       problem = removalProblem(old).map(why -> "The file is empty, but " + why);
     } else if (old != null && !old.instance().equals(file.instance())) {
       problem = removalProblem(old).map(why -> "The key instance has changed, but " + why);
@@ -313,7 +392,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       boolean setsStore =
           file.values().entrySet().stream()
               .anyMatch(line -> line.getKey().startsWith("store") && !line.getValue().isEmpty());
-      return setsStore
+      return setsStore && !BACKUP_PID.equals(changingPid)
           ? Optional.of("it sets the backup store. To use the default one, write only store=.")
           : Optional.empty();
     }

@@ -120,7 +120,7 @@ final class InstanceUpdate implements AutoCloseable {
         trial = configurations.startTrial(file, !connects);
         trialConnects = connects;
       }
-      TrialResult result = checkTrial(trial);
+      TrialResult result = checkTrial(trial, quiet);
       if (result instanceof TrialResult.Pending) {
         return Optional.empty();
       }
@@ -143,7 +143,39 @@ final class InstanceUpdate implements AutoCloseable {
     return Optional.ofNullable(failure);
   }
 
-  private TrialResult checkTrial(Configuration trial) {
+  /**
+   * Runs only the trial, and returns why it has failed. It connects unless the instance has its
+   * database to itself.
+   */
+  Optional<String> test() throws IOException {
+    trialConnects =
+        currentService()
+            .filter(this::isServing)
+            .filter(
+                current ->
+                    !declares(current, BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING))
+            .isEmpty();
+    Configuration started = configurations.startTrial(file, !trialConnects);
+    trial = started;
+    Deadline deadline = Deadline.after(RESTART_TIMEOUT);
+    TrialResult result = checkTrial(started, deadline);
+    while (result instanceof TrialResult.Pending && Wait.pause(POLL_INTERVAL)) {
+      result = checkTrial(started, deadline);
+    }
+    if (result instanceof TrialResult.Rejected rejected) {
+      return Optional.of(rejected.reason());
+    } else if (result instanceof TrialResult.Blocked blocked) {
+      return Optional.of(
+          deadline.hasPassed()
+              ? "It did not connect in " + RESTART_TIMEOUT.toSeconds() + " s."
+              : blocked.reason());
+    }
+    return result instanceof TrialResult.Passed
+        ? Optional.empty()
+        : Optional.of("The test was interrupted.");
+  }
+
+  private TrialResult checkTrial(Configuration trial, Deadline patience) {
     String filter = "(" + Constants.SERVICE_PID + "=" + trial.getPid() + ")";
     ServiceReference<StorageEngine> storage =
         configurations.services(StorageEngine.class, filter).stream().findAny().orElse(null);
@@ -159,7 +191,7 @@ final class InstanceUpdate implements AutoCloseable {
       if (!reason.isEmpty()) {
         return new TrialResult.Blocked(reason);
       }
-      return quiet.hasPassed()
+      return patience.hasPassed()
           ? new TrialResult.Blocked("The new settings are still being tried.")
           : new TrialResult.Pending();
     }

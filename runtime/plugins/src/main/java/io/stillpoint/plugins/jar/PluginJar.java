@@ -1,12 +1,8 @@
 package io.stillpoint.plugins.jar;
 
+import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
@@ -18,6 +14,7 @@ import org.osgi.framework.Version;
  *
  * @param file the location; install only private copies, which cannot change after verification
  * @param backend the backend name, such as {@code sqlite}
+ * @param schema the version of the layout that it gives its databases; 0 if it declares none
  * @param sha256 the digest of the file in lowercase hexadecimal
  * @param imports the Import-Package clauses
  * @param requirements the Require-Capability clauses
@@ -28,12 +25,12 @@ public record PluginJar(
     String symbolicName,
     Version version,
     String backend,
+    int schema,
     String sha256,
     List<Clause> imports,
     List<Clause> requirements,
     List<Clause> bundles) {
   private static final String CAPABILITY = "stillpoint.backend";
-  private static final int BUFFER_BYTES = 1 << 16;
 
   public PluginJar {
     imports = List.copyOf(imports);
@@ -57,7 +54,7 @@ public record PluginJar(
     String sha256;
     try {
       headers = headers(file);
-      sha256 = sha256(file);
+      sha256 = DurableFiles.sha256(file);
     } catch (IOException e) {
       throw unreadable(displayName, e);
     }
@@ -92,10 +89,26 @@ public record PluginJar(
         symbolicName,
         version(headers, displayName),
         backend,
+        schema(headers.getValue("Provide-Capability"), displayName),
         sha256,
         Clause.parse(headers.getValue("Import-Package")),
         Clause.parse(headers.getValue("Require-Capability")),
         Clause.parse(headers.getValue("Require-Bundle")));
+  }
+
+  /** Reads the schema version from a {@code Provide-Capability} header. */
+  private static int schema(String capabilities, String displayName) throws RejectedJarException {
+    String text =
+        Clause.parse(capabilities).stream()
+            .filter(clause -> clause.names().contains(CAPABILITY))
+            .map(clause -> clause.attributes().getOrDefault("schema", "0"))
+            .findFirst()
+            .orElse("0");
+    if (!text.matches("\\d{1,9}")) {
+      throw new RejectedJarException(
+          displayName + " has the schema version '" + text + "', which is not a whole number.");
+    }
+    return Integer.parseInt(text);
   }
 
   static RejectedJarException unreadable(String displayName, IOException cause) {
@@ -134,20 +147,6 @@ public record PluginJar(
     } catch (IllegalArgumentException e) {
       throw new RejectedJarException(
           displayName + " has the Bundle-Version '" + text + "', which is not a valid version.");
-    }
-  }
-
-  /** Returns the SHA-256 of a file in lowercase hexadecimal. */
-  public static String sha256(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      byte[] buffer = new byte[BUFFER_BYTES];
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        digest.update(buffer, 0, read);
-      }
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the Java platform must support SHA-256", e);
     }
   }
 }

@@ -3,12 +3,14 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginActivity.Step;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.jar.JarVerifier;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,13 +33,16 @@ final class BundleInstaller {
   private final RequirementChecker requirements;
   private final JarStore jars;
   private final ChangeJournal journal;
+  private final Probation probation;
 
   BundleInstaller(
       FrameworkOperations framework,
       BundleLifecycle lifecycle,
       RequirementChecker requirements,
       JarStore jars,
-      ChangeJournal journal) {
+      ChangeJournal journal,
+      Probation probation) {
+    this.probation = probation;
     this.journal = journal;
     this.framework = framework;
     this.lifecycle = lifecycle;
@@ -58,10 +63,7 @@ final class BundleInstaller {
         jar,
         () -> {
           if (framework.find(jar.symbolicName()) != null) {
-            throw new RejectedJarException(
-                "A bundle "
-                    + jar.symbolicName()
-                    + " is already installed; use backend:update to replace it.");
+            throw alreadyInstalled(jar);
           }
           checkRequirements(jar);
         },
@@ -105,23 +107,116 @@ final class BundleInstaller {
         .withInstances(lifecycle.serving(bundle), notServing)
         .withNote(
             instances.isEmpty()
-                ? "It has no instance yet. To add one, create etc/"
+                ? "It has no instance yet. To add one, run instance:add, or create etc/"
                     + pid
                     + "-<label>.cfg (docs/operating/README.md)."
                 : lifecycle.describeProblems(bundle, notServing));
   }
 
   /**
-   * Replaces the bundle that has the jar's symbolic name.
+   * Replaces the bundle that has the jar's symbolic name, and puts the new version on probation.
    *
    * @param expected the bundle that the jar must match, or null for any
    */
-  PluginChange update(PluginJar jar, boolean discard, @Nullable Bundle expected)
+  PluginChange update(PluginJar jar, Consent consent, @Nullable Bundle expected)
       throws RejectedJarException, BundleException, InterruptedException {
     return applyAndPersist(
         jar,
-        () -> requireUpdatable(jar, discard, expected),
-        () -> replace(jar, requireInstalled(jar)));
+        () -> requireUpdatable(jar, consent, expected),
+        () -> {
+          Bundle bundle = requireInstalled(jar);
+          if (jar.schema() > schemaOf(bundle)) {
+            // After a crash, the old version could not open the database.
+            jars.save(jar);
+          }
+          return replace(jar, bundle);
+        });
+  }
+
+  /** Returns to the version that the last update has replaced. */
+  PluginChange rollBack(Bundle bundle, boolean discard)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    String name = bundle.getSymbolicName();
+    Path previous = jars.folders().previous(name);
+    if (Files.notExists(previous)) {
+      throw new RejectedJarException("This server has no previous version of " + name + ".");
+    }
+    Path shipped = jars.folders().shipped(name);
+    PluginChange change =
+        shipped != null && BundleContent.haveSameEntries(shipped, previous)
+            ? useShipped(name, discard)
+            : use(jars.copyTrusted(previous), new Consent(discard, false));
+    probation.end(name);
+    return change;
+  }
+
+  /** Installs a jar, updates to it, or only saves it if the bundle has its content already. */
+  PluginChange use(PluginJar jar, Consent consent)
+      throws RejectedJarException, BundleException, InterruptedException {
+    Bundle bundle = framework.find(jar.symbolicName());
+    if (bundle == null) {
+      return install(jar);
+    } else if (!jars.isInstalled(bundle, jar)) {
+      return update(jar, consent, null);
+    }
+    jars.setInstalled(bundle, jar);
+    jars.save(jar);
+    return unchanged(jar, bundle);
+  }
+
+  /**
+   * Runs the distribution's version of a bundle, and deletes what overrides it in {@code deploy/}.
+   */
+  PluginChange useShipped(String symbolicName, boolean discard)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    Path shipped = jars.folders().shipped(symbolicName);
+    if (shipped == null) {
+      throw new RejectedJarException("This server's distribution has no " + symbolicName + ".");
+    }
+    PluginJar jar = jars.copy(shipped);
+    Bundle bundle = framework.find(symbolicName);
+    PluginChange change =
+        deleteCopyIfUnused(
+            jar,
+            () -> {
+              if (bundle == null) {
+                return installAndStart(jar);
+              } else if (jars.isInstalled(bundle, jar)) {
+                jars.setInstalled(bundle, jar);
+                return unchanged(jar, bundle);
+              }
+              requireConsent(bundle, jar, new Consent(discard, false));
+              return replace(jar, bundle);
+            });
+    jars.deleteOverrides(symbolicName);
+    return change;
+  }
+
+  private PluginChange unchanged(PluginJar jar, Bundle bundle) {
+    return change(
+        jar, jar.version().toString(), lifecycle.serving(bundle), "This server ran it already.");
+  }
+
+  /** Checks what an update from a bundle to a jar would cost. */
+  void requireConsent(Bundle bundle, PluginJar jar, Consent consent) throws RejectedJarException {
+    int running = schemaOf(bundle);
+    if (jar.schema() < running) {
+      throw new RejectedJarException(
+          "%s knows only schema version %d, but the databases may have %d. A schema upgrade only rolls forward."
+              .formatted(jar.title(), jar.schema(), running));
+    } else if (jar.schema() > running && !consent.schemaUpgrade()) {
+      throw new RejectedJarException(
+          "%s raises the schema version from %d to %d, which cannot be rolled back. Back up its databases, and run backend:update with --upgrade-schema."
+              .formatted(jar.title(), running, jar.schema()));
+    }
+    requireNoDataLoss(bundle, consent.discard(), "an update loses them permanently");
+  }
+
+  private static int schemaOf(Bundle bundle) {
+    return BackendBundle.declaredBy(bundle).stream()
+        .mapToInt(BackendBundle::schema)
+        .findFirst()
+        .orElse(0);
   }
 
   @FunctionalInterface
@@ -163,17 +258,17 @@ final class BundleInstaller {
    * Updates a bundle from its own, overwritten jar. A shipped jar is not copied to {@code deploy/},
    * where it would hide later upgrades of the distribution.
    */
-  PluginChange updateInPlace(Bundle bundle, boolean discard)
+  PluginChange updateInPlace(Bundle bundle, Consent consent)
       throws RejectedJarException, BundleException, InterruptedException, IOException {
     Path source = jars.sourceOf(bundle);
     if (!jars.isShipped(source)) {
-      return update(jars.copyTrusted(source), discard, bundle);
+      return update(jars.copyTrusted(source), consent, bundle);
     }
     PluginJar jar = jars.copy(source);
     return deleteCopyIfUnused(
         jar,
         () -> {
-          requireUpdatable(jar, discard, bundle);
+          requireUpdatable(jar, consent, bundle);
           try {
             return replace(jar, bundle);
           } catch (AdminException e) {
@@ -202,7 +297,7 @@ final class BundleInstaller {
       jars.deleteIfDuplicate(file, jar.symbolicName());
       return Optional.empty();
     }
-    return Optional.of(update(jar, false, null));
+    return Optional.of(update(jar, Consent.NONE, null));
   }
 
   /**
@@ -230,7 +325,7 @@ final class BundleInstaller {
         deleteCopyIfUnused(
             jar,
             () -> {
-              requireNoDataLoss(bundle, false, "an update loses them permanently");
+              requireConsent(bundle, jar, Consent.NONE);
               return replace(jar, bundle);
             }));
   }
@@ -247,12 +342,7 @@ final class BundleInstaller {
       return Optional.empty();
     }
     PluginJar jar = jars.installedJar(bundle);
-    JarStore.Staged staged = jars.stage(jar);
-    try {
-      jars.commit(jar, staged);
-    } finally {
-      jars.delete(staged.temporary());
-    }
+    jars.save(jar);
     return Optional.of(
         change(
             jar,
@@ -261,14 +351,21 @@ final class BundleInstaller {
             "It is still running, and its jar was restored to deploy/."));
   }
 
-  private void requireUpdatable(PluginJar jar, boolean discard, @Nullable Bundle expected)
+  private void requireUpdatable(PluginJar jar, Consent consent, @Nullable Bundle expected)
       throws RejectedJarException {
     Bundle bundle = toUpdate(jar, expected);
     checkRequirements(jar);
-    requireNoDataLoss(bundle, discard, "an update loses them permanently");
+    requireConsent(bundle, jar, consent);
   }
 
-  private Bundle requireInstalled(PluginJar jar) throws RejectedJarException {
+  static RejectedJarException alreadyInstalled(PluginJar jar) {
+    return new RejectedJarException(
+        "A bundle "
+            + jar.symbolicName()
+            + " is already installed; use backend:update to replace it.");
+  }
+
+  Bundle requireInstalled(PluginJar jar) throws RejectedJarException {
     Bundle bundle = framework.find(jar.symbolicName());
     if (bundle == null) {
       throw new RejectedJarException(
@@ -317,10 +414,12 @@ final class BundleInstaller {
   private PluginChange replace(PluginJar jar, Bundle bundle)
       throws RejectedJarException, BundleException, InterruptedException {
     String before = bundle.getVersion().toString();
+    PluginJar old = jars.installedJar(bundle);
+    boolean reversible = jar.schema() == old.schema();
     if (bundle.getState() != Bundle.ACTIVE) {
       // An inactive bundle has no calls to drain.
       framework.update(bundle, jar.file());
-      jars.setInstalled(bundle, jar);
+      jars.setReplaced(bundle, jar);
       return change(
           jar,
           before,
@@ -328,8 +427,15 @@ final class BundleInstaller {
           "The bundle remains stopped. To start it, run backend:start " + jar.backend() + ".");
     }
     BundleLifecycle.Result result =
-        lifecycle.replace(bundle, jar.file(), jars.installedJar(bundle).file());
-    if (!result.problem().isEmpty()) {
+        lifecycle.replace(bundle, jar.file(), reversible ? old.file() : null);
+    if (!result.problem().isEmpty() && !reversible) {
+      jars.forget(bundle);
+      throw new AdminException(
+          jar.title()
+              + " does not work. "
+              + result.problem()
+              + " It stays installed, because it may have upgraded the schema. Update to a corrected version.");
+    } else if (!result.problem().isEmpty()) {
       throw new AdminException(
           jar.title()
               + " was rejected. "
@@ -341,7 +447,12 @@ final class BundleInstaller {
                       + " is not serving after the rollback either: its tables return 503. "
                       + result.rollbackProblem()));
     }
-    jars.setInstalled(bundle, jar);
+    jars.setReplaced(bundle, jar);
+    if (reversible) {
+      probation.begin(jar);
+    } else {
+      probation.end(jar.symbolicName());
+    }
     // The update may fix instances that were not serving. Requests have already resumed.
     return awaitInstances(
         bundle,
@@ -379,6 +490,7 @@ final class BundleInstaller {
           name + " " + before + " could not be uninstalled: " + result.problem());
     }
     jars.forget(bundle);
+    probation.end(name);
     PluginChange change =
         result
             .toChange(name, backend, before, "")

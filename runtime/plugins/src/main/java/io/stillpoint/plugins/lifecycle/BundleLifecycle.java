@@ -1,6 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.engine.admin.InstanceControl.Instance;
 import io.stillpoint.engine.admin.InstanceControl.Suspension;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.slf4j.Logger;
@@ -41,18 +43,21 @@ final class BundleLifecycle {
 
   private final FrameworkOperations framework;
   private final InstanceControl engine;
+  private final InstanceChecks checks;
   private final BackendBundles bundles;
   private final ChangeJournal journal;
 
   BundleLifecycle(
       FrameworkOperations framework,
       InstanceControl engine,
+      InstanceChecks checks,
       BackendBundles bundles,
       ChangeJournal journal) {
     this.journal = journal;
     this.bundles = bundles;
     this.framework = framework;
     this.engine = engine;
+    this.checks = checks;
   }
 
   /**
@@ -107,16 +112,28 @@ final class BundleLifecycle {
   }
 
   /**
-   * Replaces an active bundle, and rolls back to {@code oldJar} if the new version fails to serve.
+   * Replaces an active bundle, and rolls back if the new version does not serve or fails its probe.
+   *
+   * @param oldJar null if there is no way back
    */
-  Result replace(Bundle bundle, Path newJar, Path oldJar) throws InterruptedException {
+  Result replace(Bundle bundle, Path newJar, @Nullable Path oldJar) throws InterruptedException {
+    // A database that is read-only or full is not the new version's fault.
+    List<String> working = serving(bundle).stream().filter(this::passesProbeBeforeUpdate).toList();
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
       suspended.drain();
       String problem = restart(bundle, suspended, newJar, "The new bundle", FAILURE_GRACE);
+      if (problem.isEmpty()) {
+        journal.step(Step.PROBE);
+        problem =
+            working.stream()
+                .flatMap(instance -> checks.probe(instance).stream())
+                .findFirst()
+                .orElse("");
+      }
       String rollbackProblem = "";
       if (FrameworkOperations.isStuck(bundle)) {
         rollbackProblem = "A rollback is impossible while the bundle's code is blocked.";
-      } else if (!problem.isEmpty()) {
+      } else if (!problem.isEmpty() && oldJar != null) {
         journal.step(Step.ROLL_BACK);
         LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
         suspended.classes =
@@ -131,6 +148,20 @@ final class BundleLifecycle {
       }
       return suspended.result(problem, rollbackProblem);
     }
+  }
+
+  private boolean passesProbeBeforeUpdate(String instance) {
+    Optional<String> problem = checks.probe(instance);
+    problem.ifPresent(
+        text -> LOG.warn("The new version will not be probed, because with the old one {}", text));
+    return problem.isEmpty();
+  }
+
+  /** Returns why one of a bundle's instances is in quarantine. */
+  Optional<String> quarantineCause(Bundle bundle) {
+    return instances(bundle, instance -> true).stream()
+        .flatMap(instance -> checks.quarantineCause(instance).stream())
+        .findFirst();
   }
 
   /** Drains and stops a bundle, then applies {@code afterStop}. */
@@ -151,8 +182,7 @@ final class BundleLifecycle {
   /**
    * Restarts a bundle from a jar, and returns why it does not serve, or an empty string.
    *
-   * @param grace how long to wait for an instance that has failed. Waiting for all of {@link
-   *     #START_TIMEOUT} outlasts the suspension, so that the parked requests fail.
+   * @param grace how long to wait for an instance that has failed.
    */
   private String restart(
       Bundle bundle, SuspendedBundle suspended, Path jar, String subject, Duration grace)
@@ -174,7 +204,8 @@ final class BundleLifecycle {
       notServing = engine.awaitServing(bundle.getBundleId(), suspended.instances, grace);
     } while (!notServing.isEmpty()
         && !deadline.hasPassed()
-        && Collections.disjoint(notServing, instances(bundle, Instance::failed)));
+        && Collections.disjoint(notServing, instances(bundle, Instance::failed))
+        && notServing.stream().allMatch(name -> componentProblem(bundle, name).isEmpty()));
     return describeProblems(bundle, notServing);
   }
 

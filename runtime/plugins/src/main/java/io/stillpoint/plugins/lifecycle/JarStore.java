@@ -4,6 +4,7 @@ import io.stillpoint.plugins.jar.DeployOverlay;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.TrustPolicy;
+import io.stillpoint.support.concurrent.Lookups;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
@@ -18,6 +19,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the jar files of backend bundles. Each jar is copied to a private folder before it is
@@ -27,6 +30,8 @@ import org.osgi.framework.Bundle;
  * <p>Not thread safe; {@link PluginManager} serializes the changes.
  */
 final class JarStore {
+
+  private static final Logger LOG = LoggerFactory.getLogger(JarStore.class);
 
   private final PluginFolders folders;
   private final Map<Long, PluginJar> installed = new HashMap<>();
@@ -162,6 +167,40 @@ final class JarStore {
     if (before != null) {
       delete(before.file());
     }
+  }
+
+  /** Like {@link #setInstalled}, but keeps the replaced version for {@code backend:rollback}. */
+  void setReplaced(Bundle bundle, PluginJar jar) {
+    Path previous = folders.previous(bundle.getSymbolicName());
+    try {
+      // A rollback must never lead to a still older version.
+      Files.deleteIfExists(previous);
+      Files.createDirectories(previous.getParent());
+      Files.move(Lookups.require(installed, bundle.getBundleId()).file(), previous);
+    } catch (IOException e) {
+      LOG.warn("Cannot keep the previous version as {}: {}", previous, e.toString());
+    }
+    setInstalled(bundle, jar);
+  }
+
+  /** Makes the next server start load a jar. */
+  void save(PluginJar jar) throws RejectedJarException {
+    Staged staged = stage(jar);
+    try {
+      commit(jar, staged);
+    } catch (IOException e) {
+      throw new RejectedJarException(
+          jar.title() + " cannot be saved in deploy/: " + e.getMessage() + ".");
+    } finally {
+      delete(staged.temporary());
+    }
+  }
+
+  /** Makes the next server start load the shipped version of a bundle. */
+  void deleteOverrides(String symbolicName) throws IOException {
+    deleteIfUnchanged(deployed(symbolicName), null);
+    Files.deleteIfExists(folders.deploy().removalMarker(symbolicName));
+    syncFolder();
   }
 
   /** Deletes the private copy of an uninstalled bundle. */

@@ -3,6 +3,7 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +45,15 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path 
         bundles == null ? null : Path.of(bundles));
   }
 
+  /** Returns the file for the version of a bundle that its last update has replaced. */
+  Path previous(String symbolicName) {
+    return previousVersions().resolve(symbolicName + ".jar");
+  }
+
+  Path previousVersions() {
+    return etc.resolveSibling("data/previous-plugins");
+  }
+
   /** Returns the distribution's jar for a bundle, or null. */
   @Nullable Path shipped(String symbolicName) throws IOException {
     if (bundles == null) {
@@ -68,7 +78,7 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path 
   List<String> configuredInstances(String pid) {
     Set<String> names = new TreeSet<>();
     try {
-      for (Path file : ConfigurationFile.list(etc)) {
+      for (Path file : new ConfigurationFolders(etc, System::getProperty).list()) {
         if (file.getFileName().toString().startsWith(pid + "-")) {
           instance(file).ifPresent(names::add);
         }

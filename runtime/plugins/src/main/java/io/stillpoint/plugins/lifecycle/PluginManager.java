@@ -2,10 +2,12 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.DetachedTask;
+import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginActivity;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginSummary;
@@ -30,6 +32,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
@@ -43,7 +46,9 @@ import org.slf4j.LoggerFactory;
  * Implements {@link Plugins} and polls {@code deploy/}. One lock serializes the bundle changes from
  * both sources.
  */
-@Component(service = Plugins.class, immediate = true)
+@Component(
+    service = {Plugins.class, PluginManager.class},
+    immediate = true)
 public final class PluginManager implements Plugins {
   private static final Logger LOG = LoggerFactory.getLogger(PluginManager.class);
 
@@ -58,24 +63,29 @@ public final class PluginManager implements Plugins {
   private final BundleInstaller installer;
   private final ChangeJournal journal = new ChangeJournal();
   private final InstalledSigners signers;
+  private final Probation probation;
+  private final BundleLifecycle lifecycle;
+  private final DeclaredPlugins declared;
   private final ReentrantLock changeLock = new ReentrantLock();
   private final DeployWatcher watcher;
   private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-deploy", 1);
 
   @Activate
   public PluginManager(
-      BundleContext context, @Reference InstanceControl engine, @Reference BackendBundles bundles) {
+      BundleContext context,
+      @Reference InstanceControl engine,
+      @Reference InstanceChecks checks,
+      @Reference BackendBundles bundles) {
     this.engine = engine;
     this.bundles = bundles;
     jars = new JarStore(PluginFolders.of(context));
+    probation = new Probation(jars.folders().previousVersions());
     FrameworkOperations framework = new FrameworkOperations(context);
+    lifecycle = new BundleLifecycle(framework, engine, checks, bundles, journal);
     installer =
         new BundleInstaller(
-            framework,
-            new BundleLifecycle(framework, engine, bundles, journal),
-            new RequirementChecker(context),
-            jars,
-            journal);
+            framework, lifecycle, new RequirementChecker(context), jars, journal, probation);
+    declared = new DeclaredPlugins(this, framework, installer, jars, probation);
     signers = new InstalledSigners(jars.folders(), journal);
     try {
       jars.deleteStaleCopies();
@@ -94,6 +104,14 @@ public final class PluginManager implements Plugins {
       return;
     }
     try {
+      probation
+          .bundles()
+          .forEach(
+              name ->
+                  bundles
+                      .find(name)
+                      .map(BackendBundle::bundle)
+                      .ifPresent(this::rollBackIfQuarantined));
       watcher.poll();
     } catch (IOException | RuntimeException e) {
       // An uncaught exception would silently cancel the schedule.
@@ -101,6 +119,34 @@ public final class PluginManager implements Plugins {
     } finally {
       changeLock.unlock();
     }
+  }
+
+  private void rollBackIfQuarantined(Bundle bundle) {
+    String cause = lifecycle.quarantineCause(bundle).orElse(null);
+    if (cause == null) {
+      return;
+    }
+    String name = bundle.getSymbolicName();
+    LOG.warn("Rolling back {} soon after its update: {}", name, cause);
+    probation.fail(name, cause);
+    try {
+      runExclusively("Roll back " + name, () -> installer.rollBack(bundle, false).withNote(cause));
+      // An operator who reacts to the same fault must not bring the bad version back.
+      jars.delete(jars.folders().previous(name));
+      new AuditEvent(Actor.SERVER, "backend:rollback", name, Result.DONE)
+          .with("detail", cause)
+          .record();
+    } catch (AdminException e) {
+      LOG.warn("Cannot roll back {}: {}", name, e.getMessage());
+      new AuditEvent(Actor.SERVER, "backend:rollback", name, Result.FAILED)
+          .with("detail", Failures.message(e))
+          .record();
+    }
+  }
+
+  /** Returns the part that applies the deployment's declarations. */
+  public DeclaredPlugins declared() {
+    return declared;
   }
 
   /** Applies and audits the changes that the watcher detects. */
@@ -173,7 +219,7 @@ public final class PluginManager implements Plugins {
   }
 
   @FunctionalInterface
-  private interface Action<T> {
+  interface Action<T> {
     T run() throws RejectedJarException, BundleException, InterruptedException, IOException;
   }
 
@@ -226,13 +272,12 @@ public final class PluginManager implements Plugins {
   }
 
   /** Runs an action that returns its change, or empty if it has made none. */
-  private Optional<PluginChange> runPossibleChange(
-      String title, Action<Optional<PluginChange>> action) {
+  Optional<PluginChange> runPossibleChange(String title, Action<Optional<PluginChange>> action) {
     return runExclusively(title, action, Function.identity());
   }
 
   /** Runs an action that installs, updates or removes nothing. */
-  private <T> T runWithoutChange(String title, Action<T> action) {
+  <T> T runWithoutChange(String title, Action<T> action) {
     return runExclusively(title, action, result -> Optional.empty());
   }
 
@@ -299,16 +344,28 @@ public final class PluginManager implements Plugins {
   }
 
   @Override
-  public PluginChange update(Path jar, boolean discard) {
+  public PluginChange rollBack(String backend, boolean discard) {
     return runExclusively(
-        "Update from " + jar.getFileName(),
-        () -> installer.update(jars.copyTrusted(jar), discard, null));
+        "Roll back " + backend, () -> installer.rollBack(find(backend).bundle(), discard));
   }
 
   @Override
-  public PluginChange updateInPlace(String backend, boolean discard) {
+  public PluginChange update(Path jar, boolean discard) {
+    return updateWith(jar, new Consent(discard, false));
+  }
+
+  /** Like {@link #update(Path, boolean)}, but may also upgrade the schema. */
+  public PluginChange updateWith(Path jar, Consent consent) {
     return runExclusively(
-        "Update " + backend, () -> installer.updateInPlace(find(backend).bundle(), discard));
+        "Update from " + jar.getFileName(),
+        () -> installer.update(jars.copyTrusted(jar), consent, null));
+  }
+
+  @Override
+  public PluginChange updateInPlace(String backend, boolean discard, boolean upgradeSchema) {
+    return runExclusively(
+        "Update " + backend,
+        () -> installer.updateInPlace(find(backend).bundle(), new Consent(discard, upgradeSchema)));
   }
 
   @Override
@@ -324,6 +381,7 @@ public final class PluginManager implements Plugins {
           jar.backend(),
           jar.symbolicName(),
           jar.version().toString(),
+          jar.schema(),
           Optional.empty(),
           Optional.of(JarSigners.of(jar.file())));
     } finally {
@@ -340,6 +398,7 @@ public final class PluginManager implements Plugins {
                     each.backend(),
                     each.bundle().getSymbolicName(),
                     each.bundle().getVersion().toString(),
+                    each.schema(),
                     Optional.of(each.state()),
                     signers.of(each.bundle())))
         .toList();
@@ -359,7 +418,8 @@ public final class PluginManager implements Plugins {
     }
   }
 
-  private BackendBundle find(String backend) {
+  /** Returns an installed backend, or throws {@link AdminException}. */
+  public BackendBundle find(String backend) {
     return bundles
         .find(backend)
         .orElseThrow(

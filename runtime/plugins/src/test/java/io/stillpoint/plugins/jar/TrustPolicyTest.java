@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.plugins.PluginSummary.Signer;
+import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -98,7 +99,7 @@ class TrustPolicyTest {
   @Test
   void pinsDigestOfWholeFile() throws Exception {
     settings("trust=pinned");
-    String sha256 = PluginJar.sha256(jar);
+    String sha256 = DurableFiles.sha256(jar);
     assertTrue(rejection(jar).contains("its SHA-256 is " + sha256));
     settings("trust=pinned", "trust.sha256=00, " + sha256.toUpperCase(java.util.Locale.ROOT));
     check(jar);

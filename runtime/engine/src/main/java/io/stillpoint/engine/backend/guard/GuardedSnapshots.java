@@ -12,6 +12,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StoredTable;
+import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableSnapshots;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -66,7 +67,12 @@ public final class GuardedSnapshots implements SnapshotEngine {
     try {
       return new Snapshot(
           guarded(
-              "openTableSnapshot", () -> TableSnapshots.open(snapshots, account, table, deadline)));
+              "openTableSnapshot",
+              // A hidden table has a status that is meant to keep clients away.
+              () ->
+                  account.equals(SystemTables.ACCOUNT)
+                      ? snapshots.openTableSnapshot(account, table, deadline)
+                      : TableSnapshots.open(snapshots, account, table, deadline)));
     } catch (RuntimeException e) {
       openCount.decrementAndGet();
       throw e;

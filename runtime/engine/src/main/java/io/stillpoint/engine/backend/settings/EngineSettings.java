@@ -84,12 +84,14 @@ public record EngineSettings(
           .declare("endpoint", matching("[A-Za-z0-9.\\-\\[\\]:]{1,255}", "a host and port"))
           .optional("The address that the client used")
           .concealed()
+          .role(Setting.Role.PER_SERVER)
           .describedAs("What DescribeEndpoints returns.");
 
   private static final Setting<SecretReference> NEW_MASTER_KEY =
       SCHEMA
           .declare("newMasterKey", secret())
           .defaultsTo("")
+          .role(Setting.Role.PER_SERVER)
           .describedAs("The key that a [rotation](security.md#rotate-the-master-key) changes to.");
 
   private static final Setting<Boolean> ENCRYPTED_AT_REST =
@@ -129,6 +131,7 @@ public record EngineSettings(
       SCHEMA
           .declare("auditData", constantOf(AuditData.class))
           .defaultsTo("none")
+          .role(Setting.Role.PER_SERVER)
           .describedAs(
               "The data requests that the [audit trail](audit.md) records in"
                   + " `log/audit-data.log`.");

@@ -5,9 +5,11 @@ import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +51,17 @@ public final class RecordSignatures implements RecordSigner {
     if (inUse.isPresent()) {
       throw ServiceException.validation("The record " + inUse.get() + " " + OTHER_KEY);
     }
+  }
+
+  /**
+   * Returns the fingerprint of the key that would sign a record. Generates the key if there is
+   * none.
+   */
+  public String fingerprint() {
+    requireSharedKey();
+    AtomicReference<String> fingerprint = new AtomicReference<>();
+    ring.withMasterKey(master -> fingerprint.set(master.fingerprint()));
+    return Objects.requireNonNull(fingerprint.get());
   }
 
   /** Signs records that an operator has examined, whatever signed them before. */

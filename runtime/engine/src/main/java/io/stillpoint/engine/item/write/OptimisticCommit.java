@@ -278,7 +278,12 @@ final class OptimisticCommit {
     } else if (outcome instanceof CommitOutcome.Mismatch mismatch) {
       Set<Integer> changed = refresh(plan, mismatch);
       if (combined.deadline().hasPassed()) {
-        throw new WriteConflictException(changed);
+        // A first attempt only guesses at the deletion notes and the token, so that is no conflict.
+        throw changed.isEmpty() && conflicts == 0
+            ? Commits.notApplied(
+                firstWrites.get(0).table().instance(),
+                new CommitOutcome.Transient("the deadline passed before the second attempt"))
+            : new WriteConflictException(changed);
       }
       conflicts++;
       storedIsUnverified = false;

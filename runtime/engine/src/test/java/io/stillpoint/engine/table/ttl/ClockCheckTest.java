@@ -37,7 +37,8 @@ class ClockCheckTest {
       backends.services().addCoordination(shared, TestEngine.properties("local"));
       NameRegistry registry = NameRegistry.on(backends, () -> "local");
       Instant now = Instant.now();
-      ServerDetails details = new ServerDetails("", "", "", Map.of(), "", List.of(), List.of());
+      ServerDetails details =
+          new ServerDetails("", "", "", Map.of(), "", List.of(), List.of(), null);
       registry
           .servers()
           .put(new ServerRegistry.Report("other", now, null, details), TestEngine.deadline());

@@ -4,30 +4,23 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the frames described in the package documentation. Supports one reader and
- * concurrent writers.
+ * Reads the client's frames, which the package documentation describes. Not thread-safe.
  *
  * <p>Uses the channel directly because Java 17's channel streams share one lock for both
  * directions, so a blocked reader would block all writers.
  */
-final class FrameChannel {
+final class FrameReader {
   static final byte COMMAND = 'C';
-  static final byte OUTPUT = 'O';
-  static final byte ERROR = 'E';
-  static final byte PROGRESS = 'P';
-  static final byte EXIT = 'X';
   static final int MAX_COMMAND_BYTES = 1 << 20;
 
-  private static final int HEADER_BYTES = 5;
+  static final int HEADER_BYTES = 5;
 
   private final SocketChannel channel;
 
-  FrameChannel(SocketChannel channel) {
+  FrameReader(SocketChannel channel) {
     this.channel = channel;
   }
 
@@ -65,24 +58,5 @@ final class FrameChannel {
       }
     }
     return true;
-  }
-
-  synchronized void write(byte type, byte[] bytes, int offset, int length) throws IOException {
-    ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + length);
-    frame.put(type).putInt(length).put(bytes, offset, length).flip();
-    while (frame.hasRemaining()) {
-      channel.write(frame);
-    }
-  }
-
-  void writeProgress(OptionalInt percent, String text) throws IOException {
-    byte[] line = text.getBytes(StandardCharsets.UTF_8);
-    ByteBuffer payload =
-        ByteBuffer.allocate(1 + line.length).put((byte) percent.orElse(-1)).put(line);
-    write(PROGRESS, payload.array(), 0, payload.capacity());
-  }
-
-  void writeExit(int status) throws IOException {
-    write(EXIT, ByteBuffer.allocate(Integer.BYTES).putInt(status).array(), 0, Integer.BYTES);
   }
 }

@@ -1,0 +1,57 @@
+package io.stillpoint.console.command;
+
+import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.support.audit.Actor;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who runs a command, and from where.
+ *
+ * @param directory the working directory of a local client; null if it is unknown
+ * @param upload the jar that a remote client has sent in place of a path, or null
+ */
+public record Invoker(
+    Actor actor, Set<Permission> permissions, @Nullable Path directory, @Nullable Path upload) {
+  /** Returns a user of the server's machine, who may do everything. */
+  public static Invoker local(String user, @Nullable Path directory) {
+    return new Invoker(new Actor("shell", user, ""), Set.of(Permission.values()), directory, null);
+  }
+
+  public static Invoker remote(Actor actor, Set<Permission> permissions) {
+    return new Invoker(actor, permissions, null, null);
+  }
+
+  public Invoker withUpload(Path jar) {
+    return new Invoker(actor, permissions, directory, jar);
+  }
+
+  public boolean may(Permission permission) {
+    return permissions.contains(permission);
+  }
+
+  public boolean isRemote() {
+    return !may(Permission.SERVER_SHELL);
+  }
+
+  /** Resolves a path against the client's working directory. */
+  public Path resolve(String path) {
+    return directory == null ? Path.of(path) : directory.resolve(path.replaceFirst("^\\./+", ""));
+  }
+
+  /** Returns a sentence about the permissions that this invoker lacks, if any. */
+  public Optional<String> denial(Set<Permission> needed) {
+    List<String> lacking =
+        needed.stream()
+            .filter(permission -> !may(permission))
+            .sorted()
+            .map(Permission::source)
+            .toList();
+    return lacking.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Permission denied: this needs " + String.join(" and ", lacking) + ".");
+  }
+}

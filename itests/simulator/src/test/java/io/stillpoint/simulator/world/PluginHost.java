@@ -1,0 +1,68 @@
+package io.stillpoint.simulator.world;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Declaration.Plugin;
+import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.support.concurrent.Wait;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Stands for a server's plugins bundle, with one plugin. What it has installed survives a restart.
+ */
+public final class PluginHost implements DeploymentTarget {
+  public static final String BUNDLE = "com.acme";
+
+  private static final Duration UPDATE_TIME = Duration.ofMillis(300);
+
+  private final String server;
+  private Declaration installed = Plugin.absent(BUNDLE);
+
+  PluginHost(String server) {
+    this.server = server;
+  }
+
+  /** Returns the version of a plugin that fails its probe on one server. */
+  public static String failingOn(Server server, String version) {
+    return version + "-not-on-" + server;
+  }
+
+  public Declaration installed() {
+    return installed;
+  }
+
+  @Override
+  public Declaration capture(Declaration subject, Consumer<Path> jars) {
+    return installed;
+  }
+
+  @Override
+  public void apply(Declaration declaration, Terms terms, Path jar) {
+    Wait.pause(UPDATE_TIME);
+    if (terms.occasion() == Occasion.CHANGE
+        && ((Plugin) declaration).version().endsWith("-not-on-" + server)) {
+      throw new AdminException("It failed its probe.");
+    }
+    installed = declaration;
+    Wait.pause(UPDATE_TIME);
+  }
+
+  @Override
+  public Optional<String> conflict(Declaration applied) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> withdrawal(Declaration applied) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Map<String, String> settingDigests() {
+    return Map.of();
+  }
+}

@@ -1,0 +1,367 @@
+package io.stillpoint.system.kill;
+
+import static io.stillpoint.system.kill.Workloads.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.DurableFiles;
+import io.stillpoint.system.dynamics.BundleJar;
+import io.stillpoint.system.dynamics.DefectiveComponent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+
+/** Manages three servers as one. The tests share them, and each leaves them on one version. */
+@Tag("OPS-19")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("try") // A load only has to run.
+class RolloutIT {
+  private static final int LAST = Integer.MAX_VALUE;
+
+  @TempDir static Path folder;
+  private static TestDeployment deployment;
+  private static String administrator;
+
+  @BeforeAll
+  static void installVendorBundleAndSwapToIt() throws Exception {
+    deployment = new TestDeployment(folder);
+    for (int server = 0; server < 3; server++) {
+      deployment.join();
+    }
+    awaitHealthy();
+    administrator = deployment.newOperator("ada --role administrator --read-items --install-code");
+    CountingLoad.createTable(deployment.servers.get(0));
+    deployment.release("1.0.0", 1, "");
+    try (CountingLoad load = new CountingLoad(deployment.servers)) {
+      succeeds(
+          remote(
+              1,
+              "backend:install mvn:com.acme/acme/1.0.0 --repository " + deployment.repository()));
+      succeeds(
+          remote(
+              2,
+              "instance:add main --backend acme user=postgres database="
+                  + deployment.vendorDatabase
+                  + " "
+                  + deployment.vendorAccess()));
+      succeeds(
+          remote(
+              0,
+              "backend:swap Counters --to main; swap:status Counters --wait; swap:finish Counters"));
+    }
+    assertEquals(Set.of("1.0.0"), deployment.versions());
+  }
+
+  @AfterAll
+  static void stop() {
+    deployment.close();
+  }
+
+  @Test
+  void updatesAndRollsBackWithoutClientErrors() throws Exception {
+    Set<String> before = deployment.versions();
+    try (CountingLoad load = new CountingLoad(deployment.servers)) {
+      System.out.println(
+          succeeds(remote(0, "backend:update " + deployment.release("1.1.0", 1, ""))));
+      assertEquals(Set.of("1.1.0"), deployment.versions());
+      succeeds(remote(1, "instance:change main connections=6"));
+      succeeds(remote(2, "backend:rollback acme"));
+    }
+    assertEquals(before, deployment.versions());
+    awaitHealthy();
+  }
+
+  @Test
+  void updatesAndRollsBackTheBundleOfTheHomeInstance() throws Exception {
+    BundleJar.withVersion(
+        "bundles/2-storage/stillpoint-postgres.jar", folder.resolve("postgres.jar"), "9.0.0");
+    try (CountingLoad load = new CountingLoad(deployment.servers)) {
+      succeeds(deployment.local(0, "backend:update postgres.jar"));
+      assertTrue(deployment.local(2, "backend:list").contains("postgres 9.0.0"));
+      succeeds(deployment.local(1, "backend:rollback postgres"));
+    }
+    assertFalse(Files.exists(deployment.data(2).resolve("deploy/io.stillpoint.postgres.jar")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        DefectiveComponent.FAILS_COMMITS,
+        DefectiveComponent.FAILS_SNAPSHOTS,
+        DefectiveComponent.THROWS,
+        DefectiveComponent.STAYS_CONNECTING
+      })
+  @Tag("RT-3")
+  void rejectsBadVersionWithoutClientErrors(String defect) throws Exception {
+    Set<String> before = deployment.versions();
+    try (CountingLoad load = new CountingLoad(deployment.servers)) {
+      fails(
+          deployment.local(1, "backend:update " + deployment.release("1.2.0." + defect, 1, defect)),
+          "is serving again");
+    }
+    assertEquals(before, deployment.versions());
+  }
+
+  @Test
+  @Tag("RT-6")
+  void rollsAllBackWhenOneQuarantinesNewVersion() throws Exception {
+    Set<String> before = deployment.versions();
+    succeeds(
+        deployment.local(
+            0, "backend:update " + deployment.release("1.3.0", 1, DefectiveComponent.FAILS_SCANS)));
+    try (DynamoDbClient sdk = Workloads.connect(deployment.servers.get(1))) {
+      await(
+          "a scan succeeds",
+          () -> {
+            try {
+              return sdk.scan(scan -> scan.tableName(CountingLoad.TABLE)).count() > 0;
+            } catch (DynamoDbException e) {
+              return false;
+            }
+          });
+    }
+    awaitRollouts();
+    assertEquals(before, deployment.versions());
+    fails(deployment.local(0, "backend:rollback acme"), "no previous version");
+  }
+
+  @Test
+  @Tag("RT-8")
+  void revertsWhenOneServerDistrustsTheJar() throws Exception {
+    Set<String> before = deployment.versions();
+    deployment.configure(
+        2,
+        "trust=pinned",
+        "trust.sha256=" + DurableFiles.sha256(deployment.data(2).resolve("deploy/com.acme.jar")));
+    try {
+      fails(
+          deployment.local(0, "backend:update " + deployment.release("1.4.0", 1, "")),
+          "trust=pinned");
+    } finally {
+      deployment.configure(2);
+    }
+    assertAudited(2, "com.acme 1.4.0.*failed.*trust=pinned");
+    assertEquals(before, deployment.versions());
+  }
+
+  @Test
+  void refusesWrongChecksums() throws Exception {
+    Set<String> before = deployment.versions();
+    deployment.release("1.5.0", 1, "");
+    String download = "backend:update " + deployment.repository() + "acme-1.5.0.jar";
+    fails(deployment.local(0, download), "needs --sha256");
+    fails(deployment.local(0, download + " --sha256 " + "a".repeat(64)), "its SHA-256 is");
+    Files.writeString(folder.resolve("acme-1.5.0.jar.sha1"), "a".repeat(40));
+    fails(
+        deployment.local(
+            0, "backend:update mvn:com.acme/acme/1.5.0 --repository " + deployment.repository()),
+        "Checksum");
+    assertAudited(0, "backend:update.*failed.*its SHA-256 is");
+    assertEquals(before, deployment.versions());
+  }
+
+  @Test
+  void testsInstancesFirstAndKeepsThoseWithTables() throws Exception {
+    String add =
+        "instance:add spare --backend postgres user=postgres schema=spare sslMode=disable database="
+            + deployment.vendorDatabase;
+    fails(deployment.local(0, add + " port=1"), "nothing was saved");
+    fails(
+        deployment.local(0, add + " password=" + TestDeployment.SECRET),
+        "must not contain a secret");
+    assertFalse(deployment.audit(0).contains(TestDeployment.SECRET));
+    succeeds(deployment.local(0, add + " port=" + TestServer.port()));
+    succeeds(deployment.local(1, "instance:test spare; instance:remove spare"));
+    assertFalse(deployment.local(2, "backend:list").contains("spare"));
+    fails(deployment.local(2, "instance:remove main"), "holds tables");
+    assertTrue(deployment.local(2, "instance:help acme").contains("database (required)"));
+  }
+
+  @Test
+  void sharesSettingsAndReportsConflictsFromAnyServer() throws Exception {
+    fails(deployment.local(0, "setting:set trust=any"), "cannot be set here");
+    fails(deployment.local(0, "setting:set streamShards=99"), "from 1 to 10");
+    succeeds(
+        deployment.local(
+            0,
+            "setting:set region=eu-west-1; setting:set backup.store=" + folder.resolve("store")));
+    assertTrue(deployment.local(2, "table:describe Counters --json").contains("eu-west-1"));
+    succeeds(deployment.local(1, "backup:create Counters"));
+    assertTrue(Files.isDirectory(folder.resolve("store")));
+    deployment.configure(2, "region=eu-north-1");
+    try {
+      awaitFinding(0, "overrides the shared value of region");
+      awaitFinding(0, "differ in region");
+    } finally {
+      deployment.configure(2);
+    }
+  }
+
+  @Test
+  @Tag("OPS-20")
+  void limitsRemoteOperators() throws Exception {
+    String viewer = deployment.newOperator("vic");
+    String plain = deployment.newOperator("pat --role administrator");
+    succeeds(deployment.remote(1, viewer, "table:list"));
+    fails(deployment.remote(1, viewer, "setting:set streamShards=2"), "role administrator");
+    assertAudited(1, "vic.*setting:set.*denied");
+    fails(deployment.remote(1, plain, "backend:rollback acme"), "--install-code");
+    fails(deployment.remote(1, plain, "key:create mine"), "--read-items");
+    fails(deployment.remote(1, plain, "operator:revoke ada"), "--install-code");
+    fails(deployment.remote(1, plain, "operator:create more --read-items"), "--read-items");
+    fails(remote(1, "snapshot:export Counters /tmp/counters"), "the server's machine");
+    fails(remote(1, "instance:change main host=127.0.0.2"), "remote.NAME=");
+    assertAudited(1, "ada.*instance:change.*127.0.0.2.*failed");
+    assertTrue(remote(1, "scr:list").startsWith("127\n"));
+    succeeds(deployment.local(0, "operator:revoke vic"));
+    fails(deployment.remote(2, viewer, "table:list"), "revoked");
+    assertAudited(2, "denied.*revoked");
+    assertFalse(
+        deployment
+            .local(0, "instance:list; setting:list")
+            .matches("(?s).*(127.0.0.2|streamShards).*"));
+  }
+
+  @Test
+  @Tag("OPS-20")
+  void refusesReplayedAndForgedRecords() throws Exception {
+    awaitRollouts();
+    String token = deployment.newOperator("eve");
+    String rows = " FROM stillpoint.revisions WHERE collection IN ('deployment', 'signature');";
+    TestServer.execute(deployment.home, "CREATE TABLE stolen AS SELECT *" + rows);
+    succeeds(deployment.local(0, "operator:revoke eve"));
+    TestServer.execute(
+        deployment.home, "DELETE" + rows + "INSERT INTO stillpoint.revisions SELECT * FROM stolen");
+    deployment.servers.get(0).kill();
+    deployment.servers.get(0).start();
+    fails(deployment.remote(0, token, "table:list"), "revoked");
+    assertAudited(0, "deployment.*denied.*restored or altered");
+    succeeds(deployment.local(0, "deployment:repair"));
+
+    String forged =
+        "replace(replace(convert_from(value, 'UTF8'), '\"revision\":', '\"revision\":9'), '\"ada\"', '\"mallory\"')";
+    TestServer.execute(
+        deployment.home,
+        "UPDATE stillpoint.revisions SET value = convert_to("
+            + forged
+            + ", 'UTF8') WHERE collection = 'deployment'");
+    assertFalse(succeeds(deployment.local(1, "operator:list")).contains("mallory"));
+    assertAudited(1, "deployment.*denied.*after it was signed");
+    succeeds(deployment.local(0, "deployment:repair"));
+    awaitHealthy();
+  }
+
+  @Test
+  @Tag("kills")
+  void convergesAfterKillDuringRollout() throws Exception {
+    long seed = Long.getLong("stillpoint.seed", System.nanoTime());
+    System.out.println("Repeat with -Dstillpoint.seed=" + seed);
+    Random random = new Random(seed);
+    for (int kill = 0; kill < Workloads.KILLS; kill++) {
+      String update = "backend:update --no-wait " + deployment.release("1.6." + kill, 1, "");
+      FutureTask<String> command = new FutureTask<>(() -> deployment.local(0, update));
+      new Thread(command).start();
+      // This chooses the step at which the server dies.
+      Wait.pause(Duration.ofMillis(random.nextInt(6_000)));
+      ServerProcess victim = deployment.servers.get(random.nextInt(deployment.servers.size()));
+      victim.kill();
+      victim.start();
+      command.get();
+      victim.awaitServing("main");
+      awaitRollouts();
+      await("one version", () -> deployment.versions().size() == 1);
+      assertNotEquals(Set.of("none"), deployment.versions());
+    }
+  }
+
+  @Test
+  @Order(LAST)
+  void upgradesSchemaOnlyForwardAndLetsNewServerCatchUp() throws Exception {
+    String update = "backend:update " + deployment.release("2.0.0", 2, "");
+    fails(deployment.local(0, update), "--upgrade-schema");
+    deployment.servers.get(2).stop();
+    succeeds(deployment.local(0, update + " --upgrade-schema"));
+    fails(deployment.local(1, "backend:rollback acme"), "only rolls forward");
+
+    deployment.servers.get(2).start();
+    try (DynamoDbClient sdk = Workloads.connect(deployment.join())) {
+      assertNotEquals(0, sdk.scan(scan -> scan.tableName(CountingLoad.TABLE)).count());
+    }
+    assertEquals(Set.of("2.0.0"), deployment.versions());
+    succeeds(remote(3, "top"));
+  }
+
+  private static String remote(int server, String line) throws Exception {
+    return deployment.remote(server, administrator, line);
+  }
+
+  private static String succeeds(String result) {
+    assertTrue(result.startsWith("0\n"), result);
+    return result;
+  }
+
+  private static void fails(String result, String reason) {
+    assertTrue(result.startsWith("1\n") && result.contains(reason), result);
+  }
+
+  private static void assertAudited(int server, String regex) throws IOException {
+    String trail = deployment.audit(server);
+    assertTrue(Pattern.compile(regex).matcher(trail).find(), trail);
+  }
+
+  private static void awaitRollouts() throws Exception {
+    awaitOutput(
+        0,
+        "job:list; health:check",
+        output ->
+            !output.matches(
+                "(?s).*(rollout [^\n]*(queued|applying|reverting)|was changed|differ in).*"));
+  }
+
+  private static void awaitHealthy() throws Exception {
+    awaitOutput(
+        0,
+        "health:check",
+        output ->
+            Stream.of("deployment", "servers", "startup")
+                .allMatch(check -> output.matches("(?s).*\n" + check + " +OK.*")));
+  }
+
+  private static void awaitFinding(int server, String text) throws Exception {
+    awaitOutput(server, "health:check", output -> output.contains(text));
+  }
+
+  private static void awaitOutput(int server, String command, Predicate<String> expected)
+      throws Exception {
+    Deadline deadline = Deadline.after(Duration.ofMinutes(2));
+    for (String output = deployment.local(server, command);
+        !expected.test(output);
+        output = deployment.local(server, command)) {
+      assertTrue(!deadline.hasPassed() && Wait.pause(Duration.ofMillis(500)), output);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.stillpoint.backup.config;
+
+import io.stillpoint.engine.admin.SharedSettings;
+import io.stillpoint.support.config.SecretReference;
+import io.stillpoint.support.config.SettingValues;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+
+/** Lets operators set the backup store, the buckets and the schedules for all servers. */
+@Component
+public final class SharedBackupSettings implements SharedSettings {
+  private final Path dataFolder;
+
+  @Activate
+  public SharedBackupSettings(BundleContext context) {
+    dataFolder = Path.of(Objects.toString(context.getProperty("stillpoint.data"), ""));
+  }
+
+  @Override
+  public String pid() {
+    return BackupSettings.PID;
+  }
+
+  @Override
+  public String prefix() {
+    return "backup.";
+  }
+
+  @Override
+  public List<Map<String, String>> describe() {
+    return BackupSettings.SCHEMA.describe();
+  }
+
+  @Override
+  public void validate(Map<String, String> values) {
+    try {
+      for (SecretReference key : BackupSettings.of(values, dataFolder).encryptionKeys()) {
+        key.resolve();
+      }
+      SettingValues read = BackupSettings.SCHEMA.read(values);
+      read.find(LocationKeys.STORE.secretKey()).orElse(SecretReference.NONE).resolve();
+      for (SecretReference key : read.byName(LocationKeys.BUCKETS.secretKey()).values()) {
+        key.resolve();
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.stillpoint.engine.admin;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Declares what all servers run (OPS-19). Unless noted, methods block and throw {@link
+ * AdminException}. Thread-safe.
+ */
+@ProviderType
+public interface Deployment {
+  /**
+   * The declarations whose rollouts have completed.
+   *
+   * @param current by key
+   * @param previous by key, what each plugin has replaced
+   */
+  record Declarations(
+      long revision, Map<String, Declaration> current, Map<String, Declaration> previous) {}
+
+  /** Returns whether other servers can join. Does not block. */
+  boolean isShared();
+
+  /**
+   * Returns this server's copy, which may be seconds old, or older in an outage. Does not block.
+   */
+  Declarations lastKnown();
+
+  /** Reads the declarations in order to change one. Fails if a rollout does not end in seconds. */
+  Declarations readForChange();
+
+  /**
+   * Applies a declaration on this server, and starts the job that takes it to the others. If any
+   * server fails, all return to what they ran before.
+   *
+   * @param basis what the caller has read; the change is refused if that is outdated
+   * @param jar the file of a plugin, which is copied; null if there is none or it was declared
+   *     before
+   * @return the job's ID
+   */
+  String rollOut(
+      Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar);
+
+  /** Replaces the record in the metadata store with this server's copy, and ends any rollout. */
+  void repair();
+
+  /** Completes once this server has tried to catch up, whatever the result. Does not block. */
+  CompletionStage<Void> firstPass();
+}

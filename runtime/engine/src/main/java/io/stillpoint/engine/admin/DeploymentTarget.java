@@ -1,0 +1,63 @@
+package io.stillpoint.engine.admin;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Makes one server run the {@link Declaration}s. The plugins bundle provides this service. Methods
+ * may block, and throw {@link AdminException}. Thread-safe.
+ */
+@ConsumerType
+public interface DeploymentTarget {
+  /** Why a declaration is applied. The names are stored. */
+  enum Occasion {
+    /** An operator's change. It must prove to work, and a plugin stays on probation. */
+    CHANGE,
+    /** A return to a plugin's previous version. */
+    ROLLBACK,
+    /** A rollback because a server has quarantined the new version. It is never reverted. */
+    WITHDRAWAL,
+    /** The deployment has decided already, so a database that is down is no reason to refuse. */
+    CATCH_UP
+  }
+
+  /**
+   * How to apply a declaration.
+   *
+   * @param discard whether in-memory instances may lose their tables
+   * @param schemaUpgrade whether a plugin may have a higher schema version
+   */
+  record Terms(Occasion occasion, boolean discard, boolean schemaUpgrade) {
+    /** Allows a schema upgrade only in catching up, where an operator has agreed to it before. */
+    public Terms(Occasion occasion, boolean discard) {
+      this(occasion, discard, occasion == Occasion.CATCH_UP);
+    }
+  }
+
+  /**
+   * Returns what this server runs under the key of a declaration, so that it can be applied again.
+   *
+   * @param jars is given the file of a plugin, which it must copy before it returns
+   */
+  Declaration capture(Declaration subject, Consumer<Path> jars);
+
+  /**
+   * Applies a declaration durably. Idempotent.
+   *
+   * @param jar the file of a plugin that has one, or else null
+   */
+  void apply(Declaration declaration, Terms terms, @Nullable Path jar);
+
+  /** Returns how this server's own files contradict a declaration that was applied, if they do. */
+  Optional<String> conflict(Declaration applied);
+
+  /** Returns why this server has rolled a plugin back during its probation. */
+  Optional<String> withdrawal(Declaration applied);
+
+  /** Returns a digest of each setting in effect that should be the same on all servers, by key. */
+  Map<String, String> settingDigests();
+}

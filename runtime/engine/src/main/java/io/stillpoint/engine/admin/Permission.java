@@ -1,0 +1,23 @@
+package io.stillpoint.engine.admin;
+
+/** What an operator may do (OPS-20). The names are stored. */
+public enum Permission {
+  VIEW("the role viewer"),
+  ADMINISTER("the role administrator"),
+  /** Also needed to create an access key, and to choose where data goes. */
+  READ_ITEMS("the grant --read-items"),
+  INSTALL_CODE("the grant --install-code"),
+  /** Name any file or secret of the server. No credential has this permission. */
+  SERVER_SHELL("a shell on the server's machine");
+
+  private final String source;
+
+  Permission(String source) {
+    this.source = source;
+  }
+
+  /** Says what gives the permission, in words that complete "This needs ...". */
+  public String source() {
+    return source;
+  }
+}

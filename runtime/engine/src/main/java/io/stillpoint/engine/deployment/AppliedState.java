@@ -1,0 +1,43 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.engine.admin.Declaration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What one server has done with the declarations.
+ *
+ * @param applied by key, those that it has applied completely
+ * @param originals by key, what it ran before a key's first rollout, in case that is reverted
+ */
+record AppliedState(Map<String, Declaration> applied, Map<String, Declaration> originals) {
+  static final AppliedState EMPTY = new AppliedState(Map.of(), Map.of());
+
+  AppliedState withApplied(Declaration declaration) {
+    return new AppliedState(with(applied, declaration), originals);
+  }
+
+  AppliedState withoutApplied(String key) {
+    return new AppliedState(without(applied, key), originals);
+  }
+
+  AppliedState withOriginal(Declaration original) {
+    return new AppliedState(applied, with(originals, original));
+  }
+
+  AppliedState withoutOriginal(String key) {
+    return new AppliedState(applied, without(originals, key));
+  }
+
+  private static Map<String, Declaration> with(Map<String, Declaration> all, Declaration added) {
+    Map<String, Declaration> copy = new HashMap<>(all);
+    copy.put(added.key(), added);
+    return copy;
+  }
+
+  private static Map<String, Declaration> without(Map<String, Declaration> all, String key) {
+    Map<String, Declaration> copy = new HashMap<>(all);
+    copy.remove(key);
+    return copy;
+  }
+}

@@ -1,0 +1,140 @@
+package io.stillpoint.engine.deployment;
+
+import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+import static io.stillpoint.engine.codec.FieldType.setOf;
+
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Declaration.Instance;
+import io.stillpoint.engine.admin.Declaration.Plugin;
+import io.stillpoint.engine.admin.Declaration.Settings;
+import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
+import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.admin.Operators.Operator;
+import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.Fields;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+
+/** Declares how this package's records are stored. */
+final class DeploymentFormat {
+  private static final Layout<Plugin> PLUGIN =
+      fields ->
+          new Plugin(
+              fields.required("bundle", TEXT, Plugin::bundle),
+              fields.required("origin", enumOf(Plugin.Origin.class), Plugin::origin),
+              fields.required("version", TEXT, Plugin::version),
+              fields.required("sha256", TEXT, Plugin::sha256));
+
+  private static final Layout<Instance> INSTANCE =
+      fields ->
+          new Instance(
+              fields.required("name", TEXT, Instance::name),
+              fields.required("pid", TEXT, Instance::pid),
+              fields.required("settings", mapOf(TEXT), Instance::settings));
+
+  private static final Layout<Settings> SETTINGS =
+      fields ->
+          new Settings(
+              fields.required("pid", TEXT, Settings::pid),
+              fields.required("values", mapOf(TEXT), Settings::values));
+
+  private enum Kind {
+    PLUGIN,
+    INSTANCE,
+    SETTINGS
+  }
+
+  private static final FieldType<Declaration> DECLARATION = objectOf(DeploymentFormat::declaration);
+
+  private static final Layout<Terms> TERMS =
+      fields ->
+          new Terms(
+              fields.required("occasion", enumOf(Occasion.class), Terms::occasion),
+              fields.required("discard", BOOLEAN, Terms::discard),
+              fields.required("schemaUpgrade", BOOLEAN, Terms::schemaUpgrade));
+
+  private static final Layout<Rollout> ROLLOUT =
+      fields ->
+          new Rollout(
+              fields.required("id", TEXT, Rollout::id),
+              fields.required("change", DECLARATION, Rollout::change),
+              fields.required("replaced", DECLARATION, Rollout::replaced),
+              fields.inline(TERMS, Rollout::terms),
+              fields.required("started", ISO_TIME, Rollout::started),
+              fields.required("state", enumOf(Rollout.State.class), Rollout::state),
+              fields.required("servers", listOf(TEXT), Rollout::servers),
+              fields.required("problem", TEXT, Rollout::problem));
+
+  private static final Layout<Operator> OPERATOR =
+      fields ->
+          new Operator(
+              fields.required("name", TEXT, Operator::name),
+              fields.required(
+                  "permissions", setOf(enumOf(Permission.class)), Operator::permissions),
+              fields.required("created", ISO_TIME, Operator::created));
+
+  private static final Layout<DeploymentRecord> CONTENT =
+      fields ->
+          new DeploymentRecord(
+              fields.required("declared", mapOf(DECLARATION), DeploymentRecord::declared),
+              fields.required("previous", mapOf(DECLARATION), DeploymentRecord::previous),
+              fields.required("rollouts", listOf(objectOf(ROLLOUT)), DeploymentRecord::rollouts),
+              fields.required("operators", mapOf(objectOf(OPERATOR)), DeploymentRecord::operators),
+              fields.required("revoked", setOf(TEXT), DeploymentRecord::revoked));
+
+  static final RecordCodec<Revision> REVISION =
+      RecordCodec.json(
+          "deployment record",
+          fields -> {
+            fields.format("format", 1);
+            return new Revision(
+                fields.required("revision", LONG, Revision::number),
+                fields.required("id", TEXT, Revision::id),
+                fields.required("ancestors", listOf(TEXT), Revision::ancestors),
+                fields.inline(CONTENT, Revision::content));
+          });
+
+  static final RecordCodec<AppliedState> APPLIED =
+      RecordCodec.checksummed(
+          "applied declarations",
+          1,
+          fields ->
+              new AppliedState(
+                  fields.required("applied", mapOf(DECLARATION), AppliedState::applied),
+                  fields.required("originals", mapOf(DECLARATION), AppliedState::originals)));
+
+  static final RecordCodec<Receipt> RECEIPT =
+      RecordCodec.json(
+          "rollout receipt",
+          fields ->
+              new Receipt(
+                  fields.required("rollout", TEXT, Receipt::rollout),
+                  fields.required("state", enumOf(Rollout.State.class), Receipt::state),
+                  fields.required("outcome", enumOf(Receipt.Outcome.class), Receipt::outcome),
+                  fields.required("problem", TEXT, Receipt::problem)));
+
+  private DeploymentFormat() {}
+
+  private static Declaration declaration(Fields<Declaration> fields) {
+    return switch (fields.required("kind", enumOf(Kind.class), DeploymentFormat::kindOf)) {
+      case PLUGIN -> fields.inline(PLUGIN, Plugin.class::cast);
+      case INSTANCE -> fields.inline(INSTANCE, Instance.class::cast);
+      case SETTINGS -> fields.inline(SETTINGS, Settings.class::cast);
+    };
+  }
+
+  private static Kind kindOf(Declaration declaration) {
+    if (declaration instanceof Plugin) {
+      return Kind.PLUGIN;
+    }
+    return declaration instanceof Instance ? Kind.INSTANCE : Kind.SETTINGS;
+  }
+}

@@ -1,0 +1,261 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Deployment;
+import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.DetachedTask;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobRunner;
+import io.stillpoint.engine.time.Scheduler;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Wait;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.felix.hc.api.HealthCheck;
+import org.apache.felix.hc.api.Result;
+import org.apache.felix.hc.api.ResultLog;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements {@link Deployment}, polls the record, and reports whether this server follows it. */
+@Component(
+    service = {Deployment.class, HealthCheck.class},
+    property = {"hc.name=deployment", "hc.tags=ready"},
+    immediate = true)
+public final class DeploymentService implements Deployment, HealthCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(DeploymentService.class);
+  private static final String STATUS_COMMAND = "job:list";
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
+  private static final Duration JOB_LEASE = Duration.ofSeconds(20);
+
+  /** Lets a command follow one that has just failed on its first server. */
+  private static final Duration ROLLOUT_WAIT = Duration.ofSeconds(10);
+
+  private final DeploymentStore store;
+  private final NameRegistry registry;
+  private final Reconciler reconciler;
+  private final RolloutJobs jobs;
+  private final JobRunner runner;
+
+  /** Two threads, so that a revocation need not wait for a plugin's update. */
+  private final Scheduler scheduler;
+
+  private final AtomicBoolean reconciling = new AtomicBoolean();
+  private final CompletableFuture<Void> firstPass = new CompletableFuture<>();
+  private final Consumer<String> instanceListener = this::onInstanceChanged;
+
+  /** Whether this server has run all that is declared at some time since it started. */
+  private volatile boolean caughtUp;
+
+  /** The last rollout whose job is known to exist. */
+  private volatile String queued = "";
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  volatile @Nullable DeploymentTarget target;
+
+  @Activate
+  public DeploymentService(@Reference DeploymentStore store, @Reference JobMonitor monitor) {
+    this.store = store;
+    registry = store.metadata().registry();
+    JarRepository jars = new JarRepository(store.metadata(), store.folder().resolve("jars"));
+    reconciler = new Reconciler(store, jars, this::requireTarget);
+    jobs = new RolloutJobs(store, jars);
+    runner =
+        new JobRunner(monitor, jobs, Scheduler.elastic(registry.clock(), "rollout", 1), JOB_LEASE);
+    scheduler = new Scheduler(registry.clock(), "deployment", 2);
+    registry.backends().services().addListener(instanceListener);
+    scheduler.schedule(this::poll, Duration.ZERO);
+  }
+
+  private DeploymentTarget requireTarget() {
+    return Optional.ofNullable(target)
+        .orElseThrow(() -> new AdminException("The plugin manager is not running."));
+  }
+
+  private void onInstanceChanged(String instance) {
+    if (!firstPass.isDone() && registry.isHome(instance)) {
+      scheduler.schedule(this::check, Duration.ZERO);
+    }
+  }
+
+  private void poll() {
+    try {
+      check();
+    } finally {
+      boolean busy = !firstPass.isDone() || store.known().content().active().isPresent();
+      scheduler.schedule(this::poll, busy && store.isReachable() ? BUSY_INTERVAL : IDLE_INTERVAL);
+    }
+  }
+
+  private void check() {
+    if (!firstPass.isDone() && !registry.backends().isServing(registry.home())) {
+      return;
+    }
+    store.tryRead();
+    boolean lacksTarget = target == null && !store.known().equals(Revision.NONE);
+    if (!lacksTarget && reconciling.compareAndSet(false, true)) {
+      scheduler.schedule(this::reconcile, Duration.ZERO);
+    }
+  }
+
+  private void reconcile() {
+    try {
+      boolean current = store.isReachable() && store.refusal().isEmpty();
+      reconciler.reconcile(!firstPass.isDone());
+      if (current && reconciler.failures().isEmpty()) {
+        caughtUp = true;
+      }
+      // The server that began the rollout may have died before it added the job.
+      store.known().content().active().ifPresent(rollout -> enqueue(rollout.id()));
+    } catch (StorageException | ServiceException | AdminException e) {
+      LOG.debug("Cannot follow the deployment now: {}", e.getMessage());
+    } finally {
+      firstPass.complete(null);
+      reconciling.set(false);
+    }
+  }
+
+  private void enqueue(String rollout) {
+    if (!queued.equals(rollout)) {
+      jobs.add(rollout);
+      queued = rollout;
+      runner.wake();
+    }
+  }
+
+  @Override
+  public boolean isShared() {
+    return registry.isShared();
+  }
+
+  @Override
+  public Declarations lastKnown() {
+    Revision known = store.known();
+    return new Declarations(
+        known.number(),
+        Map.copyOf(known.content().declared()),
+        Map.copyOf(known.content().previous()));
+  }
+
+  @Override
+  public Declarations readForChange() {
+    boolean idle =
+        AdminErrors.translate(
+            STATUS_COMMAND,
+            () ->
+                Wait.until(
+                    Deadline.after(ROLLOUT_WAIT),
+                    BUSY_INTERVAL,
+                    () -> store.read().content().active().isEmpty()));
+    if (!idle) {
+      throw new AdminException(
+          "Another rollout is in progress; see job:list. Nothing was changed.");
+    }
+    return AdminErrors.translate(
+        STATUS_COMMAND,
+        () -> {
+          store.requireServersCanFollow();
+          return lastKnown();
+        });
+  }
+
+  @Override
+  public String rollOut(
+      Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar) {
+    return DetachedTask.run(
+        "stillpoint-first-turn",
+        () -> {
+          try {
+            Receipt own = reconciler.begin(basis.current(), change, terms, jar);
+            enqueue(own.rollout());
+            if (own.outcome() == Receipt.Outcome.FAILED) {
+              throw new AdminException(own.problem());
+            }
+            return own.rollout();
+          } catch (StorageException | ServiceException e) {
+            throw new AdminException(
+                Throwables.message(e) + " If the rollout has begun, it continues; see job:list.");
+          }
+        });
+  }
+
+  @Override
+  public void repair() {
+    AdminErrors.translate(
+        "health:check",
+        () -> {
+          reconciler.republish();
+          return store.known();
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> firstPass() {
+    return firstPass.minimalCompletionStage();
+  }
+
+  @Override
+  public Result execute() {
+    // A server that has been serving stays ready, or one bad record would take all of them out.
+    Result.Status behind = caughtUp ? Result.Status.WARN : Result.Status.CRITICAL;
+    boolean hasCopy = !store.known().equals(Revision.NONE);
+    ResultLog log = new ResultLog();
+    store
+        .refusal()
+        .ifPresent(
+            refusal ->
+                log.add(new ResultLog.Entry(hasCopy ? Result.Status.WARN : behind, refusal)));
+    if (hasCopy && !store.isReachable()) {
+      log.add(
+          new ResultLog.Entry(
+              Result.Status.WARN,
+              "The metadata store is unavailable, so this server uses its own copy of the plugins, settings and operators."));
+    }
+    if (!hasCopy && !caughtUp && !store.isReachable()) {
+      log.add(
+          new ResultLog.Entry(
+              behind, "This server has not been able to read what the deployment declares."));
+    }
+    for (Reconciler.Failure failure : reconciler.failures()) {
+      Declaration wanted = failure.declaration();
+      log.add(
+          new ResultLog.Entry(behind, "Cannot apply " + wanted.title() + ": " + failure.reason()));
+    }
+    DeploymentTarget server = target;
+    if (server != null) {
+      reconciler.applied().stream()
+          .flatMap(applied -> server.conflict(applied).stream())
+          .forEach(conflict -> log.add(new ResultLog.Entry(Result.Status.WARN, conflict)));
+    }
+    return log.iterator().hasNext()
+        ? new Result(log)
+        : new Result(Result.Status.OK, "This server runs what is declared");
+  }
+
+  @Deactivate
+  void close() {
+    registry.backends().services().removeListener(instanceListener);
+    scheduler.close();
+    runner.close();
+  }
+}

@@ -1,0 +1,111 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Operators;
+import io.stillpoint.engine.admin.Permission;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Implements {@link Operators}. The record holds only digests, which suffices for random tokens.
+ */
+@Component
+public final class OperatorAdmin implements Operators {
+  private static final String STATUS_COMMAND = "operator:list";
+  private static final int TOKEN_BYTES = 32;
+
+  private final DeploymentStore store;
+
+  @Activate
+  public OperatorAdmin(@Reference DeploymentStore store) {
+    this.store = store;
+  }
+
+  @Override
+  public String create(String name, Set<Permission> permissions) {
+    if (!name.matches("\\w[\\w.@-]{0,63}")) {
+      throw new AdminException(
+          "'"
+              + name
+              + "' is not an operator's name. Use up to 64 letters, digits, '_', '.', '@' and '-'.");
+    } else if (permissions.contains(Permission.SERVER_SHELL)) {
+      throw new IllegalArgumentException("no credential is local");
+    }
+    byte[] random = new byte[TOKEN_BYTES];
+    new SecureRandom().nextBytes(random);
+    String token = TOKEN_PREFIX + Bytes.wrap(random).hex();
+    Operator operator =
+        new Operator(name, Set.copyOf(permissions), store.metadata().registry().clock().instant());
+    update(
+        record -> {
+          store.requireServersCanFollow();
+          if (digestOf(record, name).isPresent()) {
+            throw new AdminException(
+                "The operator '"
+                    + name
+                    + "' exists. To replace its token, run operator:revoke first.");
+          }
+          return record.withOperator(digest(token), operator);
+        });
+    return token;
+  }
+
+  @Override
+  public void revoke(String name) {
+    update(
+        record ->
+            record.withRevoked(
+                Set.of(
+                    digestOf(record, name)
+                        .orElseThrow(
+                            () ->
+                                new AdminException(
+                                    "There is no operator '" + name + "'; see operator:list.")))));
+  }
+
+  @Override
+  public List<Operator> list() {
+    refresh();
+    return store.known().content().operators().values().stream()
+        .sorted(Comparator.comparing(Operator::name))
+        .toList();
+  }
+
+  @Override
+  public void refresh() {
+    if (store.isReachable()) {
+      store.tryRead();
+    }
+  }
+
+  @Override
+  public Optional<Operator> authenticate(String token) {
+    return Optional.ofNullable(store.known().content().operators().get(digest(token)));
+  }
+
+  private void update(UnaryOperator<DeploymentRecord> change) {
+    AdminErrors.translate(STATUS_COMMAND, () -> store.update(change));
+  }
+
+  private static Optional<String> digestOf(DeploymentRecord record, String name) {
+    return record.operators().entrySet().stream()
+        .filter(each -> each.getValue().name().equals(name))
+        .map(Map.Entry::getKey)
+        .findAny();
+  }
+
+  private static String digest(String token) {
+    return Bytes.wrap(token.getBytes(StandardCharsets.UTF_8)).sha256().hex();
+  }
+}

@@ -1,0 +1,50 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.support.audit.AuditEvent;
+import java.util.Optional;
+
+/**
+ * What a server has made of its turn in a rollout. It is not signed: a forged one can hurry or
+ * revert a change, but not choose it.
+ *
+ * @param state that of the rollout during the turn
+ * @param problem empty unless the turn has failed
+ */
+record Receipt(String rollout, Rollout.State state, Outcome outcome, String problem) {
+  private static final String COLLECTION = "receipt";
+  private static final int MAX_PROBLEM_LENGTH = 1_000;
+
+  /** The names are stored. */
+  enum Outcome {
+    STARTED,
+    SUCCEEDED,
+    FAILED
+  }
+
+  static Receipt of(Rollout turn, Outcome outcome, String problem) {
+    return new Receipt(
+        turn.id(), turn.state(), outcome, AuditEvent.cut(problem, MAX_PROBLEM_LENGTH));
+  }
+
+  /** Reads the receipt of a rollout's current turn. Blocks, and fails as {@link Metadata} does. */
+  static Optional<Receipt> find(Metadata metadata, Rollout turn) {
+    try {
+      return metadata
+          .get(COLLECTION, turn.currentServer())
+          .map(row -> DeploymentFormat.RECEIPT.decode(row.value()))
+          .filter(receipt -> receipt.isFor(turn));
+    } catch (UnreadableRecordException e) {
+      return Optional.empty();
+    }
+  }
+
+  boolean isFor(Rollout turn) {
+    return rollout.equals(turn.id()) && state == turn.state();
+  }
+
+  void store(Metadata metadata, String server) {
+    metadata.put(COLLECTION, server, DeploymentFormat.RECEIPT.encode(this));
+  }
+}

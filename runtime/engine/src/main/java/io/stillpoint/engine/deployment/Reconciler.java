@@ -1,0 +1,273 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Deployment;
+import io.stillpoint.engine.admin.DeploymentTarget;
+import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
+import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.audit.Actor;
+import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.support.concurrent.Backoff;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes this server run what its copy of the record declares for it, and takes its turns in
+ * rollouts.
+ *
+ * <p>It applies each declaration once. If an operator then changes the server's own files, that is
+ * reported as a conflict and not undone. Methods block, and fail as {@link DeploymentStore} does.
+ * Thread-safe.
+ */
+final class Reconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
+
+  /** Each attempt at a bad plugin suspends requests. */
+  private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+
+  /** The order of application, in which nothing is missing while something else refers to it. */
+  private enum Precedence {
+    PLUGIN,
+    INSTANCE,
+    SETTINGS,
+    REMOVED_INSTANCE,
+    REMOVED_PLUGIN
+  }
+
+  /** A declaration with which this server could not catch up. */
+  record Failure(Declaration declaration, String reason, int retries, Countdown nextAttempt) {}
+
+  private final DeploymentStore store;
+  private final JarRepository jars;
+  private final Supplier<DeploymentTarget> target;
+  private final EngineClock clock;
+  private final String self;
+  private final LocalFile<AppliedState> state;
+  private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
+
+  /** The result of this server's last turn since it started. Guarded by this. */
+  private @Nullable Receipt lastTurn;
+
+  Reconciler(DeploymentStore store, JarRepository jars, Supplier<DeploymentTarget> target) {
+    this.store = store;
+    this.jars = jars;
+    this.target = target;
+    clock = store.metadata().registry().clock();
+    self = store.metadata().registry().servers().id();
+    state =
+        new LocalFile<>(
+            store.folder().resolve("applied.json"), DeploymentFormat.APPLIED, AppliedState.EMPTY);
+  }
+
+  /** Does not block. */
+  List<Failure> failures() {
+    return List.copyOf(failures.values());
+  }
+
+  /** Does not block. */
+  Collection<Declaration> applied() {
+    return state.get().applied().values();
+  }
+
+  /**
+   * Starts a rollout with this server's turn, and returns the receipt. See {@link
+   * Deployment#rollOut}.
+   */
+  synchronized Receipt begin(
+      Map<String, Declaration> basis, Declaration change, Terms terms, @Nullable Path jar) {
+    if (jar != null) {
+      jars.add(jar);
+    }
+    Declaration replaced =
+        Objects.requireNonNullElseGet(
+            basis.get(change.key()), () -> target.get().capture(change, jars::add));
+    String id = "rollout-" + UUID.randomUUID().toString().substring(0, 8);
+    Rollout rollout =
+        new Rollout(
+            id,
+            change,
+            replaced,
+            terms,
+            clock.instant(),
+            Rollout.State.APPLYING,
+            List.of(self),
+            "");
+    DeploymentRecord started =
+        store.update(
+            record -> {
+              if (record.active().isPresent() || !record.declared().equals(basis)) {
+                throw new AdminException(
+                    "Another change has begun meanwhile; see job:list. Nothing was changed.");
+              }
+              return record.with(rollout);
+            });
+    return takeTurn(started, rollout);
+  }
+
+  /**
+   * Applies whatever is due.
+   *
+   * @param starting whether the server is not ready yet, so that it has no tables in memory to lose
+   */
+  synchronized void reconcile(boolean starting) {
+    DeploymentRecord record = store.known().content();
+    Optional<Rollout> turn =
+        record.active().filter(rollout -> rollout.currentServer().equals(self));
+    Map<String, Declaration> wanted = wanted(record);
+    turn.ifPresent(rollout -> wanted.remove(rollout.change().key()));
+    failures.values().removeIf(failure -> !wanted.containsValue(failure.declaration()));
+    for (Declaration declaration :
+        wanted.values().stream()
+            .sorted(Comparator.comparing(Reconciler::precedence).thenComparing(Declaration::key))
+            .toList()) {
+      if (!applied().contains(declaration)) {
+        catchUp(record, declaration, starting);
+      }
+    }
+    record.declared().keySet().forEach(key -> state.set(state.get().withoutOriginal(key)));
+    turn.ifPresent(rollout -> takeTurn(record, rollout));
+    for (Declaration applied : applied()) {
+      target.get().withdrawal(applied).ifPresent(reason -> withdraw(applied, reason));
+    }
+  }
+
+  private Map<String, Declaration> wanted(DeploymentRecord record) {
+    Map<String, Declaration> wanted = new HashMap<>(state.get().originals());
+    wanted.putAll(record.declaredFor(self));
+    return wanted;
+  }
+
+  private static Precedence precedence(Declaration declaration) {
+    if (declaration instanceof Declaration.Plugin) {
+      return declaration.isAbsent() ? Precedence.REMOVED_PLUGIN : Precedence.PLUGIN;
+    } else if (declaration instanceof Declaration.Instance) {
+      return declaration.isAbsent() ? Precedence.REMOVED_INSTANCE : Precedence.INSTANCE;
+    }
+    return Precedence.SETTINGS;
+  }
+
+  private void catchUp(DeploymentRecord record, Declaration declaration, boolean starting) {
+    Failure last = failures.get(declaration.key());
+    if (last != null && !last.nextAttempt().hasPassed()) {
+      return;
+    }
+    try {
+      apply(record, declaration, new Terms(Occasion.CATCH_UP, starting));
+      failures.remove(declaration.key());
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot apply {}: {}", declaration.title(), e.getMessage());
+      int retries = last == null ? 0 : last.retries() + 1;
+      failures.put(
+          declaration.key(),
+          new Failure(
+              declaration, Throwables.message(e), retries, clock.after(RETRIES.delay(retries))));
+    }
+  }
+
+  private Receipt takeTurn(DeploymentRecord record, Rollout rollout) {
+    Receipt receipt = lastTurn;
+    if (receipt == null || !receipt.isFor(rollout)) {
+      boolean interrupted =
+          receipt == null
+              && Receipt.find(store.metadata(), rollout)
+                  .filter(stored -> stored.outcome() != Receipt.Outcome.SUCCEEDED)
+                  .isPresent();
+      // The change itself may have crashed the server, and would then crash the others.
+      receipt =
+          interrupted && rollout.isRevertible()
+              ? Receipt.of(rollout, Receipt.Outcome.FAILED, "It restarted during its turn.")
+              : attempt(record, rollout);
+      lastTurn = receipt;
+    }
+    receipt.store(store.metadata(), self);
+    return receipt;
+  }
+
+  private Receipt attempt(DeploymentRecord record, Rollout rollout) {
+    try {
+      if (rollout.state() == Rollout.State.APPLYING) {
+        if (rollout.servers().size() == 1) {
+          JarRepository.digests(List.of(rollout.change(), rollout.replaced()))
+              .forEach(jars::publish);
+        }
+        Receipt.of(rollout, Receipt.Outcome.STARTED, "").store(store.metadata(), self);
+        apply(record, rollout.change(), rollout.terms());
+      } else {
+        Terms terms = new Terms(Occasion.CATCH_UP, rollout.terms().discard());
+        Optional.ofNullable(wanted(record).get(rollout.change().key()))
+            .ifPresent(earlier -> apply(record, earlier, terms));
+      }
+      return Receipt.of(rollout, Receipt.Outcome.SUCCEEDED, "");
+    } catch (RuntimeException e) {
+      return Receipt.of(rollout, Receipt.Outcome.FAILED, Throwables.message(e));
+    }
+  }
+
+  private void apply(DeploymentRecord record, Declaration declaration, Terms terms) {
+    String key = declaration.key();
+    try {
+      Path jar = JarRepository.digestOf(declaration).map(jars::fetch).orElse(null);
+      if (!record.declared().containsKey(key) && !state.get().originals().containsKey(key)) {
+        state.set(state.get().withOriginal(target.get().capture(declaration, jars::add)));
+      }
+      // After a crash from here on, the server may run either version, and must apply one again.
+      state.set(state.get().withoutApplied(key));
+      target.get().apply(declaration, terms, jar);
+    } catch (AdminException e) {
+      audit(declaration, AuditEvent.Result.FAILED, Throwables.message(e));
+      throw e;
+    }
+    audit(declaration, AuditEvent.Result.DONE, JarRepository.digestOf(declaration).orElse(""));
+    boolean isOriginal = !record.declaredFor(self).containsKey(key);
+    state.set(isOriginal ? state.get().withoutOriginal(key) : state.get().withApplied(declaration));
+    jars.retainLocally(
+        Stream.concat(record.needed().stream(), state.get().originals().values().stream())
+            .toList());
+  }
+
+  /** Takes a plugin off the other servers after this one has rolled it back. */
+  private void withdraw(Declaration plugin, String reason) {
+    DeploymentRecord record =
+        store.update(
+            current ->
+                current.reverting(
+                    rollout -> rollout.change().equals(plugin), "Server " + self + ": " + reason));
+    Declaration previous = record.previous().get(plugin.key());
+    if (record.active().isEmpty()
+        && record.declared().containsValue(plugin)
+        && previous != null
+        && !previous.isAbsent()) {
+      begin(record.declared(), previous, new Terms(Occasion.WITHDRAWAL, false), null);
+    }
+  }
+
+  /** Stores the local copies again. */
+  synchronized void republish() {
+    store.republish();
+    JarRepository.digests(store.known().content().needed()).forEach(jars::publish);
+  }
+
+  private static void audit(Declaration declaration, AuditEvent.Result result, String detail) {
+    new AuditEvent(Actor.SERVER, "deployment", declaration.title(), result)
+        .with("detail", detail)
+        .record();
+  }
+}

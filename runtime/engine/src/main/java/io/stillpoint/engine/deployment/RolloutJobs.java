@@ -1,0 +1,97 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.coordination.JobQueue;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.job.JobDescription;
+import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.engine.job.JobKind;
+import io.stillpoint.engine.job.JobReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The kind of the jobs that drive {@link Rollout}s. Their state is in the signed record, not in the
+ * queue.
+ */
+record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind {
+  private static final String KIND = "rollout";
+
+  @Override
+  public String queue() {
+    return KIND;
+  }
+
+  /** Adds a rollout's job unless it exists. Blocks. */
+  void add(String id) {
+    store
+        .metadata()
+        .call(
+            (metadata, deadline) ->
+                metadata.jobs().add(id, KIND, Bytes.utf8(id), Duration.ZERO, deadline));
+  }
+
+  @Override
+  public JobHandler resume(Job job) {
+    return new RolloutHandler(store, jars, job.id());
+  }
+
+  @Override
+  public JobDescription describe(JobReport report) {
+    Job job = report.job();
+    if (job.state() == Job.State.DONE || store.known().content().rollout(job.id()).isEmpty()) {
+      // An outdated copy would make a failed rollout look complete.
+      store.read();
+    }
+    return store
+        .known()
+        .content()
+        .rollout(job.id())
+        .map(RolloutJobs::describe)
+        .orElseThrow(
+            () -> new AdminException("The deployment record no longer has " + job.id() + "."));
+  }
+
+  @Override
+  public List<JobDescription> history(Instant since) {
+    return store.known().content().rollouts().stream()
+        .filter(rollout -> !rollout.isActive() && rollout.started().isAfter(since))
+        .map(RolloutJobs::describe)
+        .toList();
+  }
+
+  private static JobDescription describe(Rollout rollout) {
+    boolean incomplete = rollout.state() == Rollout.State.COMPLETED && !rollout.problem().isEmpty();
+    String outlook =
+        incomplete ? " The change only rolls forward, so such servers keep trying." : "";
+    JobDescription description =
+        new JobDescription(
+                KIND,
+                "Rollout of " + rollout.change().title(),
+                incomplete ? Rollout.State.FAILED : rollout.state())
+            .id(rollout.id())
+            .startedAt(rollout.started())
+            .problem(Problem.forOperator(Problem.Code.FAILURE, rollout.problem() + outlook))
+            .actions(rollout.isRevertible() ? List.of(JobAction.CANCEL) : List.of());
+    return rollout.isActive()
+        ? description
+        : description.progress(new Progress(rollout.servers().size(), 0, Duration.ZERO), 0);
+  }
+
+  @Override
+  public boolean cancel(Job job, JobQueue queue) {
+    return store
+        .update(
+            record ->
+                record.reverting(
+                    rollout -> rollout.id().equals(job.id()), "An operator has canceled it."))
+        .rollout(job.id())
+        .filter(Rollout::isActive)
+        .isPresent();
+  }
+}

@@ -1,0 +1,2 @@
+/** Downloads jars. */
+package io.stillpoint.plugins.source;
