@@ -31,7 +31,7 @@ class SimulatorIT {
   private static final Simulator SIMULATOR = new Simulator(Optional.empty());
 
   /** About two minutes on one core. */
-  private static final String FIXED_SEEDS = "1-60";
+  private static final String FIXED_SEEDS = "1-80";
 
   private static final int NEW_SEEDS = Integer.getInteger("stillpoint.simulations", 1_000);
 
