@@ -149,7 +149,7 @@ class ConsoleIT {
       confirm("Revert");
       browser.awaitText("pg → local Cut over");
       confirm("Revert");
-      visit("Overview", "Throughput.*local → pg Cut over");
+      visit("Overview", "local → pg Cut over.*Throughput");
       confirm("Finish");
       visit("Jobs", "Finished after 3 cutovers pg");
       load.awaitAcknowledged();
