@@ -3,6 +3,7 @@ package io.stillpoint.console.backend;
 import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Permission;
@@ -56,6 +57,10 @@ public final class BackendUpdate extends PluginCommand {
             || backendOrJar.endsWith(".jar")
             || JarSource.isDownload(backendOrJar)
             || invoker().upload() != null;
+    if (!isJar && jar.sha256 != null) {
+      throw CommandException.usageError(
+          "--sha256 checks a jar, so give its path instead of the backend's name.");
+    }
     return isJar
         ? plugins.update(
             jar.source(backendOrJar, invoker()), new Consent(discard, upgradeSchema), local)

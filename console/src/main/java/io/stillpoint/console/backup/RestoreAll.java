@@ -141,7 +141,11 @@ final class RestoreAll {
 
   private static String format(Plan plan) {
     return Stream.of(
-            formatDeployment(plan), formatTables(plan), formatNotes(plan), formatKeys(plan))
+            formatDeployment(plan),
+            formatTables(plan),
+            formatNotes(plan),
+            formatKeys(plan),
+            formatDeclarations(plan))
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("\n\n"));
   }
@@ -202,5 +206,15 @@ final class RestoreAll {
       keys.row(key.name(), Formats.words(key.action().name()), key.note());
     }
     return keys.toString();
+  }
+
+  private static String formatDeclarations(Plan plan) {
+    if (plan.declarations().isEmpty()) {
+      return "";
+    }
+    TextTable declarations = new TextTable("DECLARED FOR ALL SERVERS");
+    plan.declarations().forEach(declarations::row);
+    return declarations
+        + "\nThese are not restored. Repeat those that you need with backend:install, instance:add and setting:set.";
   }
 }

@@ -36,7 +36,7 @@ public final class OperatorRevoke extends ShellCommand {
       require(operatorService).revoke(name);
     } catch (AdminException e) {
       throw CommandException.failed(
-          "The revocation has failed, so any such token still works. " + e.getMessage());
+          "The revocation is not confirmed, so the token may still work. " + e.getMessage());
     }
     return "Revoked the credential of '" + name + "'.";
   }

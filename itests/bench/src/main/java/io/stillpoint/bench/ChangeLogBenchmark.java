@@ -233,7 +233,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return nanos;
   }
 
-  private double restorableLagSeconds() throws Exception {
+  double restorableLagSeconds() throws Exception {
     double latest = System.currentTimeMillis() / 1e3;
     String unused =
         client.call(

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Checks that a table's sequencer keeps up with the table's highest write rates.
+ * Checks that a table's sequencer and archiver keep up with the table's highest write rates.
  *
  * @param build another build to measure, or empty
  */
@@ -54,6 +54,7 @@ record SequencerBenchmark(Report report, String build) {
       measure(stream, "batch", 32, BATCH_ITEMS);
       measure(stream, "put", 512, 1);
       measure(stream, "batch", 128, BATCH_ITEMS);
+      measureArchiver(stream);
     }
   }
 
@@ -81,5 +82,19 @@ record SequencerBenchmark(Report report, String build) {
         "%s: %,.0f items/s, %d requests failed", load, writes.perSecond() * items, writes.failed());
     report.evaluate(
         Goal.atMost("Backlog after " + load + ", " + stream.backend(), "s", 1), seconds);
+  }
+
+  private void measureArchiver(ChangeLogBenchmark stream) throws Exception {
+    // The first call also enables recovery.
+    stream.restorableLagSeconds();
+    Wrk.Result writes =
+        new Wrk(stream.client().endpoint(), "batch", PARTITIONS)
+            .run(RUN.multipliedBy(3), 32, Wrk.newRunId());
+    report.line(
+        "with recovery: %,.0f items/s, %d requests failed",
+        writes.perSecond() * BATCH_ITEMS, writes.failed());
+    report.evaluate(
+        Goal.atMost("Lag of the archive after full speed, " + stream.backend(), "s", 10),
+        stream.restorableLagSeconds());
   }
 }

@@ -42,7 +42,10 @@ final class Committer {
    */
   static final int MAX_IN_FLIGHT = 3;
 
-  /** So many sets of tables get groups of their own before the others share mixed ones. */
+  /**
+   * So many sets of tables get groups of their own before the others share mixed ones. While those
+   * are in flight, a table joins them rather than pay for a commit alone.
+   */
   static final int UNMIXED_TABLES = 2;
 
   private static final int MIXED_IN_FLIGHT = 2;
@@ -103,7 +106,7 @@ final class Committer {
     } else if (!lockedRows.isEmpty() && pending.rows().anyMatch(lockedRows::contains)) {
       blockedBatches.submit(pending);
     } else if (GroupStatement.accepts(pending)
-        && groups.isIdleBeside(pending.groupKey(), UNMIXED_TABLES)) {
+        && groups.isIdleBeside(pending.groupKey(), mixedGroups.isBusy() ? 0 : UNMIXED_TABLES)) {
       mixedGroups.submit(pending);
     } else {
       groups.submit(pending);

@@ -44,6 +44,9 @@ public record SettingDescription(
 
   /** Returns whether a key is this one, or fills in its placeholder. */
   public boolean covers(String actual) {
+    if (!key.contains("<")) {
+      return key.equals(actual);
+    }
     return actual.matches(
         Stream.of(key.split("<\\w+>", -1)).map(Pattern::quote).collect(Collectors.joining(".+")));
   }

@@ -1,10 +1,12 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.coordination.SqlSession;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -41,7 +43,11 @@ public final class Connection implements SqlSession, AutoCloseable {
    */
   private static final int PROGRESS_INTERVAL_STEPS = 1_000;
 
+  /** A change of the schema is likely to be followed by another within this time, or by none. */
+  private static final Duration SCHEMA_BURST = Duration.ofMillis(200);
+
   private final SQLiteConnection connection;
+  private volatile Deadline schemaSettles = Deadline.after(Duration.ZERO);
   private final Map<String, PreparedStatement> statements =
       new LinkedHashMap<>(64, 0.75f, true) {
         @Override
@@ -179,6 +185,17 @@ public final class Connection implements SqlSession, AutoCloseable {
   /** Runs a cached statement that has no parameters or results. */
   public void execute(String sql) throws SQLException {
     prepare(sql).execute();
+  }
+
+  /** Creates or drops a relation. */
+  public void changeSchema(String sql) throws SQLException {
+    executeOnce(sql);
+    schemaSettles = Deadline.after(SCHEMA_BURST);
+  }
+
+  /** Returns whether this connection has just changed the schema. Thread-safe. */
+  boolean isChangingSchema() {
+    return !schemaSettles.hasPassed();
   }
 
   /** Runs a statement without caching it. */

@@ -66,6 +66,9 @@ public final class Database {
   /** Interval between deadline checks, and so the longest delay in detecting an expired call. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  /** How long a short read waits for the writer's connection: a few ordinary transactions. */
+  private static final Duration WRITER_WAIT = Duration.ofMillis(200);
+
   private static final int PROBE_BYTES = 64 << 10;
 
   private final String instance;
@@ -256,6 +259,44 @@ public final class Database {
       throw new InternalException(withInstanceName(SqliteErrors.describe(e, path)), e);
     } catch (CorruptEntryException e) {
       throw new InternalException(withInstanceName(Failures.message(e)), e);
+    }
+  }
+
+  /**
+   * Like {@link #read}, for a short query outside a transaction.
+   *
+   * <p>After each change of the schema, every other connection must parse all of it again. With
+   * many tables, it can change again meanwhile, and such a query starts over until its deadline.
+   * While the schema is changing, the query therefore runs on the writer's connection, between two
+   * transactions.
+   */
+  public <T> T readBriefly(Query<T> query, Deadline deadline) {
+    // The borrowed reader keeps the database from being closed, even if it stays unused.
+    return read(
+        reader -> {
+          if (!isChangingSchema() || !tryLockWriter()) {
+            return query.run(reader);
+          }
+          try {
+            return query.run(writeConnection);
+          } finally {
+            connectionLock.unlock();
+          }
+        },
+        deadline);
+  }
+
+  /** Returns whether a relation has just been created or dropped. See {@link #readBriefly}. */
+  public boolean isChangingSchema() {
+    return writeConnection.isChangingSchema();
+  }
+
+  private boolean tryLockWriter() {
+    try {
+      return connectionLock.tryLock(WRITER_WAIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 

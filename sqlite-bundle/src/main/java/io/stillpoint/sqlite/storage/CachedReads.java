@@ -29,8 +29,9 @@ record CachedReads(Database database, Catalog catalog, ItemCache cache, PointRea
     return database.submitRead(
         connection -> {
           long stamp = cache.stamp();
+          // The transaction of readMany pins the schema, which is then parsed only once.
           List<Entry> entries =
-              keys.size() == 1 && tables.size() == 1
+              keys.size() == 1 && tables.size() == 1 && !database.isChangingSchema()
                   ? Collections.singletonList(reads.readOne(connection, tables.get(0), keys.get(0)))
                   : reads.readMany(connection, tables, keys);
           cache.fill(cacheKeys, entries, stamp);

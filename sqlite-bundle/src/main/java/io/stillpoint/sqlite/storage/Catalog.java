@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite.storage;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.CommitOutcome;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
@@ -8,7 +9,9 @@ import io.stillpoint.sqlite.database.Connection;
 import io.stillpoint.sqlite.database.Database;
 import io.stillpoint.support.concurrent.Lookups;
 import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,6 +27,11 @@ final class Catalog implements Database.TransactionListener {
   private volatile Map<TableId, TableRow> committed;
   private Map<TableId, TableRow> working;
   private boolean changed;
+
+  /** The last result of {@link #sorted}, and the value of {@link #committed} that it is for. */
+  private record Sorted(Map<TableId, TableRow> rows, List<StoredTable> tables) {}
+
+  private volatile Sorted sorted = new Sorted(Map.of(), List.of());
 
   private Catalog(Map<TableId, TableRow> rows) {
     committed = Map.copyOf(rows);
@@ -47,6 +55,20 @@ final class Catalog implements Database.TransactionListener {
   /** Returns the committed tables. Thread-safe. */
   Map<TableId, TableRow> committed() {
     return committed;
+  }
+
+  /** Returns the committed tables by account and name. Thread-safe. */
+  List<StoredTable> sorted() {
+    Map<TableId, TableRow> rows = committed;
+    Sorted last = sorted;
+    if (!last.rows().equals(rows)) {
+      Comparator<StoredTable> order =
+          Comparator.comparing((StoredTable table) -> Bytes.utf8(table.account()))
+              .thenComparing(table -> Bytes.utf8(table.name()));
+      last = new Sorted(rows, rows.values().stream().map(TableRow::table).sorted(order).toList());
+      sorted = last;
+    }
+    return last.tables();
   }
 
   /** Returns a table as the open transaction sees it, or null. Writer thread only. */

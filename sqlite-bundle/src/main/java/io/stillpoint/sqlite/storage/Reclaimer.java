@@ -124,7 +124,7 @@ final class Reclaimer {
     int deleted = connection.update(delete, batchSize.rows());
     batchSize.recordDuration(System.nanoTime() - start);
     if (deleted == 0) {
-      connection.executeOnce("DROP TABLE " + relation);
+      connection.changeSchema("DROP TABLE " + relation);
       new SegmentIndex(relation).drop(connection);
       batchSize.reset();
       connection.update("DELETE FROM reclaim WHERE relation = ?", relation);

@@ -28,7 +28,6 @@ import io.stillpoint.support.segment.SegmentIndexer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -137,15 +136,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
 
   @Override
   public List<StoredTable> tables(Deadline deadline) {
-    return database.read(
-        connection ->
-            catalog.committed().values().stream()
-                .map(TableRow::table)
-                .sorted(
-                    Comparator.comparing((StoredTable table) -> Bytes.utf8(table.account()))
-                        .thenComparing(table -> Bytes.utf8(table.name())))
-                .toList(),
-        deadline);
+    return database.read(connection -> catalog.sorted(), deadline);
   }
 
   @Override

@@ -64,7 +64,7 @@ final class TableOperations {
     }
     TableRow row = catalog.insert(connection, StoredTable.created(table));
     for (Relation relation : row.relations()) {
-      connection.executeOnce(relation.createSql());
+      connection.changeSchema(relation.createSql());
     }
     return Result.of(row.table());
   }
@@ -86,7 +86,7 @@ final class TableOperations {
     Set<Relation> after = new TableRow(row.number(), altered).relations();
     for (Relation relation : after) {
       if (!before.contains(relation)) {
-        connection.executeOnce(relation.createSql());
+        connection.changeSchema(relation.createSql());
       }
     }
     for (Relation relation : before) {
@@ -122,7 +122,7 @@ final class TableOperations {
     Set<Relation> relations = row.relations();
     if (allowSynchronous && areSmall(connection, relations)) {
       for (Relation relation : relations) {
-        connection.executeOnce(relation.dropSql());
+        connection.changeSchema(relation.dropSql());
         new SegmentIndex(relation.name()).drop(connection);
       }
       catalog.remove(connection, row);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.DurableFiles;
 import io.stillpoint.system.dynamics.BundleJar;
 import io.stillpoint.system.dynamics.DefectiveComponent;
@@ -174,6 +175,8 @@ class RolloutIT {
     deployment.release("1.5.0", 1, "");
     String download = "backend:update " + deployment.repository() + "acme-1.5.0.jar";
     fails(deployment.local(0, download), "needs --sha256");
+    assertTrue(
+        deployment.local(0, "backend:update acme --sha256 " + "a".repeat(64)).startsWith("2\n"));
     fails(deployment.local(0, download + " --sha256 " + "a".repeat(64)), "its SHA-256 is");
     Files.writeString(folder.resolve("acme-1.5.0.jar.sha1"), "a".repeat(40));
     fails(
@@ -195,7 +198,15 @@ class RolloutIT {
         "must not contain a secret");
     assertFalse(deployment.audit(0).contains(TestDeployment.SECRET));
     succeeds(deployment.local(0, add + " port=" + TestServer.port()));
-    succeeds(deployment.local(1, "instance:test spare; instance:remove spare"));
+    Path own = deployment.data(1).resolve("etc/io.stillpoint.postgres-spare.cfg");
+    Files.copy(
+        new ConfigurationFolders(own.getParent(), key -> null)
+            .sharedInstance("io.stillpoint.postgres", "spare"),
+        own);
+    fails(deployment.local(1, "instance:remove spare"), "Delete that file first");
+    Files.delete(own);
+    awaitOutput(1, "instance:test spare", output -> output.startsWith("0\n"));
+    succeeds(deployment.local(1, "instance:remove spare"));
     assertFalse(deployment.local(2, "backend:list").contains("spare"));
     fails(deployment.local(2, "instance:remove main"), "holds tables");
     assertTrue(deployment.local(2, "instance:help acme").contains("database (required)"));
@@ -212,6 +223,10 @@ class RolloutIT {
     assertTrue(deployment.local(2, "table:describe Counters --json").contains("eu-west-1"));
     succeeds(deployment.local(1, "backup:create Counters"));
     assertTrue(Files.isDirectory(folder.resolve("store")));
+    awaitOutput(
+        1,
+        "backup:restore --all",
+        plan -> plan.contains("instance main of ") && plan.contains("region=eu-west-1"));
     deployment.configure(2, "region=eu-north-1");
     try {
       awaitFinding(0, "overrides the shared value of region");
@@ -260,6 +275,11 @@ class RolloutIT {
     deployment.servers.get(0).start();
     fails(deployment.remote(0, token, "table:list"), "revoked");
     assertAudited(0, "deployment.*denied.*restored or altered");
+    // Without its copy, a server knows as little as a new one.
+    deployment.servers.get(2).stop();
+    Files.delete(deployment.data(2).resolve("data/deployment/record.json"));
+    deployment.servers.get(2).start();
+    fails(deployment.remote(2, token, "table:list"), "revoked");
     succeeds(deployment.local(0, "deployment:repair"));
 
     String forged =
@@ -278,28 +298,47 @@ class RolloutIT {
   @Test
   @Tag("kills")
   void convergesAfterKillDuringRollout() throws Exception {
-    long seed = Long.getLong("stillpoint.seed", System.nanoTime());
-    System.out.println("Repeat with -Dstillpoint.seed=" + seed);
-    Random random = new Random(seed);
+    Random random = newRandom();
     for (int kill = 0; kill < Workloads.KILLS; kill++) {
-      String update = "backend:update --no-wait " + deployment.release("1.6." + kill, 1, "");
-      FutureTask<String> command = new FutureTask<>(() -> deployment.local(0, update));
-      new Thread(command).start();
-      // This chooses the step at which the server dies.
-      Wait.pause(Duration.ofMillis(random.nextInt(6_000)));
-      ServerProcess victim = deployment.servers.get(random.nextInt(deployment.servers.size()));
-      victim.kill();
-      victim.start();
-      command.get();
-      victim.awaitServing("main");
-      awaitRollouts();
-      await("one version", () -> deployment.versions().size() == 1);
-      assertNotEquals(Set.of("none"), deployment.versions());
+      assertConvergesAfterKill(deployment.release("1.6." + kill, 1, ""), random);
     }
   }
 
   @Test
+  @Tag("kills")
   @Order(LAST)
+  void convergesAfterKillDuringSchemaUpgrade() throws Exception {
+    Random random = newRandom();
+    for (int schema = 3; schema <= 3 + Workloads.KILLS / 3; schema++) {
+      assertConvergesAfterKill(
+          "--upgrade-schema " + deployment.release(schema + ".0.0", schema, ""), random);
+    }
+  }
+
+  private static Random newRandom() {
+    long seed = Long.getLong("stillpoint.seed", System.nanoTime());
+    System.out.println("Repeat with -Dstillpoint.seed=" + seed);
+    return new Random(seed);
+  }
+
+  private static void assertConvergesAfterKill(String arguments, Random random) throws Exception {
+    FutureTask<String> command =
+        new FutureTask<>(() -> deployment.local(0, "backend:update --no-wait " + arguments));
+    new Thread(command).start();
+    // This chooses the step at which the server dies.
+    Wait.pause(Duration.ofMillis(random.nextInt(6_000)));
+    ServerProcess victim = deployment.servers.get(random.nextInt(deployment.servers.size()));
+    victim.kill();
+    victim.start();
+    command.get();
+    victim.awaitServing("main");
+    awaitRollouts();
+    await("one version", () -> deployment.versions().size() == 1);
+    assertNotEquals(Set.of("none"), deployment.versions());
+  }
+
+  @Test
+  @Order(LAST - 1)
   void upgradesSchemaOnlyForwardAndLetsNewServerCatchUp() throws Exception {
     String update = "backend:update " + deployment.release("2.0.0", 2, "");
     fails(deployment.local(0, update), "--upgrade-schema");

@@ -143,6 +143,11 @@ public final class RequestBatcher<R extends RequestBatcher.Request> {
     return queues.size() >= otherKeys && !queues.containsKey(key);
   }
 
+  /** Returns whether any group is in flight. */
+  public synchronized boolean isBusy() {
+    return !queues.isEmpty();
+  }
+
   private void drainAsync(List<R> first) {
     List<R> group = first;
     while (!group.isEmpty()) {

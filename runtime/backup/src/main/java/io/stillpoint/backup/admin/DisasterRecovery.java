@@ -97,12 +97,19 @@ public interface DisasterRecovery {
   /** The plan for one access key. */
   record KeyStep(String name, Action action, String note) {}
 
-  /** What remains to do. The deployment and its last save are null if the store has no state. */
+  /**
+   * What remains to do. The deployment and its last save are null if the store has no state.
+   *
+   * @param declarations describes the plugins, instances and settings that the deployment's servers
+   *     shared. Recovery does not apply them: they name the lost databases or, in a drill, the live
+   *     ones
+   */
   record Plan(
       @Nullable String deployment,
       @Nullable Instant saved,
       List<TableStep> tables,
-      List<KeyStep> keys) {}
+      List<KeyStep> keys,
+      List<String> declarations) {}
 
   /** Returns the archives of all accounts, including those of deleted tables. */
   List<Archive> archives();

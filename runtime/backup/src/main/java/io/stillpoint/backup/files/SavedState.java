@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * @param abandonedTimelines the IDs of the timelines that its instances have left for another
  *     branch
  * @param supersededTimelines the IDs of all timelines of its instances but the current ones
+ * @param declarations by key, the details of its shared plugins, instances and settings. They are
+ *     only shown, so they need no signature
  */
 public record SavedState(
     String deployment,
@@ -46,7 +48,8 @@ public record SavedState(
     Map<String, String> keys,
     Set<String> revoked,
     Set<String> abandonedTimelines,
-    Set<String> supersededTimelines) {
+    Set<String> supersededTimelines,
+    Map<String, String> declarations) {
   private static final String ROOT = "deployments/";
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 1;
@@ -155,12 +158,20 @@ public record SavedState(
   }
 
   private SavedState withDeployment(String id) {
-    return new SavedState(id, time, tables, keys, revoked, abandonedTimelines, supersededTimelines);
+    return new SavedState(
+        id, time, tables, keys, revoked, abandonedTimelines, supersededTimelines, declarations);
   }
 
   private SavedState withTime(Instant newTime) {
     return new SavedState(
-        deployment, newTime, tables, keys, revoked, abandonedTimelines, supersededTimelines);
+        deployment,
+        newTime,
+        tables,
+        keys,
+        revoked,
+        abandonedTimelines,
+        supersededTimelines,
+        declarations);
   }
 
   /** Returns the codec of a deployment's state. The ID is in the name of its file. */
@@ -178,6 +189,8 @@ public record SavedState(
                 fields.withDefault(
                     "abandonedTimelines", IDS, SavedState::abandonedTimelines, Set.of()),
                 fields.withDefault(
-                    "supersededTimelines", IDS, SavedState::supersededTimelines, Set.of())));
+                    "supersededTimelines", IDS, SavedState::supersededTimelines, Set.of()),
+                fields.withDefault(
+                    "declarations", mapOf(TEXT), SavedState::declarations, Map.of())));
   }
 }

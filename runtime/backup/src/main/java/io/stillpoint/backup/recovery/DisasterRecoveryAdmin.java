@@ -139,7 +139,11 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         selector.state().map(SavedState::deployment).orElse(null),
         selector.state().map(SavedState::time).orElse(null),
         tableSteps,
-        keySteps);
+        keySteps,
+        selector.state().stream()
+            .flatMap(state -> state.declarations().values().stream())
+            .sorted()
+            .toList());
   }
 
   private List<KeyStep> recoverKeys(SourceSelector selector, Request request, Mode mode) {

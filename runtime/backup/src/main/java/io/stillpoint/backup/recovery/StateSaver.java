@@ -1,5 +1,8 @@
 package io.stillpoint.backup.recovery;
 
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.jspecify.annotations.Nullable;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
@@ -8,6 +11,8 @@ import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.catalog.KnownTimelines;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -49,6 +55,9 @@ public final class StateSaver {
   private final KeyRecovery keys;
   private final Scheduler scheduler;
   private volatile String problem = "";
+
+  @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+  volatile @Nullable Deployment declarationSource;
 
   @Activate
   public StateSaver(
@@ -119,10 +128,25 @@ public final class StateSaver {
             activeKeys,
             revoked,
             timelines.abandoned(previous.map(SavedState::abandonedTimelines).orElse(Set.of())),
-            timelines.superseded(previous.map(SavedState::supersededTimelines).orElse(Set.of())));
+            timelines.superseded(previous.map(SavedState::supersededTimelines).orElse(Set.of())),
+            describeDeclarations()
+                .or(() -> previous.map(SavedState::declarations))
+                .orElse(Map.of()));
     if (previous.isEmpty() || isOutdated(previous.get(), next)) {
       next.save(store);
     }
+  }
+
+  /** Returns empty if this server has no copy of the declarations. */
+  private Optional<Map<String, String>> describeDeclarations() {
+    return Optional.ofNullable(declarationSource)
+        .map(Deployment::lastKnown)
+        .filter(known -> known.revision() > 0)
+        .map(
+            known ->
+                known.current().values().stream()
+                    .filter(each -> !each.isAbsent())
+                    .collect(Collectors.toMap(Declaration::key, Declaration::details)));
   }
 
   private static boolean isOutdated(SavedState stored, SavedState next) {

@@ -256,13 +256,29 @@ class ArchiverTest {
     assertRestores(days.get(6));
     // The archive of a lost deployment waits for its recovery.
     SavedState.Table saved = new SavedState.Table(archive.table().id(), "", "", "", null);
-    new SavedState("lost", archive.latest(), List.of(saved), Map.of(), Set.of(), Set.of(), Set.of())
+    new SavedState(
+            "lost",
+            archive.latest(),
+            List.of(saved),
+            Map.of(),
+            Set.of(),
+            Set.of(),
+            Set.of(),
+            Map.of())
         .save(stores.store());
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
     assertRestores(days.get(6));
     // So does that of a table whose instance is lost, while its deployment keeps running.
     saved = new SavedState.Table(archive.table().id(), "", "", "", archive.table());
-    new SavedState("lost", clock.instant(), List.of(saved), Map.of(), Set.of(), Set.of(), Set.of())
+    new SavedState(
+            "lost",
+            clock.instant(),
+            List.of(saved),
+            Map.of(),
+            Set.of(),
+            Set.of(),
+            Set.of(),
+            Map.of())
         .save(stores.store());
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
     assertRestores(days.get(6));

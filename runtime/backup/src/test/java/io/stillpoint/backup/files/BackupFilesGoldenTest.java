@@ -60,13 +60,25 @@ class BackupFilesGoldenTest {
             new SavedState.Table(TABLE_ID, ACCOUNT, "Music", "left", null));
     Map<String, String> keys = Map.of("app", "row1", "ops", "row2");
     assertSameFields(
-        "saved-state.json",
+        "saved-state.declarations.json",
         new SavedState(
-            "d1", day(1), tables, keys, Set.of("AK1", "AK2"), Set.of("t1"), Set.of("t2")),
+            "d1",
+            day(1),
+            List.of(),
+            Map.of(),
+            Set.of(),
+            Set.of(),
+            Set.of(),
+            Map.of("instance/main", "instance main of com.acme: host=db")),
         SavedState.codec("d1"));
     assertReads(
+        "saved-state.json",
+        new SavedState(
+            "d1", day(1), tables, keys, Set.of("AK1", "AK2"), Set.of("t1"), Set.of("t2"), Map.of()),
+        SavedState.codec("d1")::decode);
+    assertReads(
         "saved-state.earlier.json",
-        new SavedState("d1", day(1), tables, keys, Set.of(), Set.of(), Set.of()),
+        new SavedState("d1", day(1), tables, keys, Set.of(), Set.of(), Set.of(), Map.of()),
         SavedState.codec("d1")::decode);
   }
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** One thing that every server of a deployment runs. Immutable; no component is null. */
 public sealed interface Declaration {
@@ -9,6 +10,9 @@ public sealed interface Declaration {
 
   /** Describes the declaration for people, such as {@code instance main}. */
   String title();
+
+  /** Returns one line with all that a person needs to declare the same again. It has no secret. */
+  String details();
 
   /** Returns whether this declares that the thing does not exist. */
   boolean isAbsent();
@@ -59,6 +63,11 @@ public sealed interface Declaration {
     }
 
     @Override
+    public String details() {
+      return origin == Origin.JAR ? title() + " with the SHA-256 " + sha256 : title();
+    }
+
+    @Override
     public boolean isAbsent() {
       return origin == Origin.NONE;
     }
@@ -94,6 +103,11 @@ public sealed interface Declaration {
     }
 
     @Override
+    public String details() {
+      return isAbsent() ? title() : title() + " of " + pid + ": " + format(settings);
+    }
+
+    @Override
     public boolean isAbsent() {
       return pid.isEmpty();
     }
@@ -120,8 +134,20 @@ public sealed interface Declaration {
     }
 
     @Override
+    public String details() {
+      return title() + ": " + format(values);
+    }
+
+    @Override
     public boolean isAbsent() {
       return values.isEmpty();
     }
+  }
+
+  private static String format(Map<String, String> values) {
+    return values.entrySet().stream()
+        .map(each -> each.getKey() + "=" + each.getValue())
+        .sorted()
+        .collect(Collectors.joining(" "));
   }
 }

@@ -118,6 +118,9 @@ public final class DeploymentStore {
       // A writer withdraws the signature of the revision that it has replaced.
       Optional<VersionedRow> again = readRow();
       if (again.equals(row)) {
+        row.flatMap(DeploymentStore::decode)
+            .filter(known()::supersedes)
+            .ifPresent(this::withdrawSignature);
         throw refuse(problem.get());
       }
       row = again;
@@ -249,6 +252,7 @@ public final class DeploymentStore {
     return true;
   }
 
+  /** Keeps a server that has no later copy, such as a new one, from accepting a revision. */
   private void withdrawSignature(Revision revision) {
     try {
       signatures.revoke(signatureKey(revision));

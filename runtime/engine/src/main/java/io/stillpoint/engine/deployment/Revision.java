@@ -38,4 +38,9 @@ record Revision(long number, String id, List<String> ancestors, DeploymentRecord
         && !forked
         && content.revoked().containsAll(known.content.revoked());
   }
+
+  /** Returns whether another revision is older, and has no revocation that a repair would need. */
+  boolean supersedes(Revision other) {
+    return other.number < number && content.revoked().containsAll(other.content.revoked());
+  }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.engine.deployment;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry;
@@ -98,10 +99,13 @@ final class RolloutHandler implements JobHandler {
     if (receipt != null && receipt.outcome() == Receipt.Outcome.SUCCEEDED) {
       return passOn(rollout, remaining);
     }
-    boolean first = rollout.servers().size() == 1;
+    // A withdrawal returns to a version that has worked, and whose jar is published.
+    boolean untried =
+        rollout.servers().size() == 1
+            && rollout.terms().occasion() != DeploymentTarget.Occasion.WITHDRAWAL;
     if (receipt != null && receipt.outcome() == Receipt.Outcome.FAILED) {
       // What has not worked anywhere is not taken further, even if it only rolls forward.
-      return first
+      return untried
           ? fail(rollout, receipt.problem())
           : failOrPassOn(rollout, remaining, receipt.problem());
     }
@@ -113,7 +117,7 @@ final class RolloutHandler implements JobHandler {
         stopped
             ? "It has stopped."
             : "It did not finish in " + MAX_TURN.toMinutes() + " minutes; see health:check.";
-    if (receipt == null && first) {
+    if (receipt == null && untried) {
       // It may not have published the jar.
       return fail(rollout, reason);
     }

@@ -91,7 +91,7 @@ record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind
                 record.reverting(
                     rollout -> rollout.id().equals(job.id()), "An operator has canceled it."))
         .rollout(job.id())
-        .filter(Rollout::isActive)
+        .filter(rollout -> rollout.state() == Rollout.State.REVERTING)
         .isPresent();
   }
 }

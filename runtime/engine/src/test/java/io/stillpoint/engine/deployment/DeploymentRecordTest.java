@@ -62,7 +62,8 @@ class DeploymentRecordTest {
     assertTrue(known.next(content).next(content).follows(known));
     assertTrue(known.follows(Revision.NONE));
     assertFalse(restored.follows(known));
-    assertFalse(restored.next(content).next(content).follows(known));
+    assertFalse(restored.next(content).next(content).follows(known), "[OPS-19/fork]");
+    assertFalse(Revision.repaired(1, content).follows(known));
     assertTrue(Revision.repaired(3, content).next(content).follows(known));
   }
 
@@ -70,6 +71,6 @@ class DeploymentRecordTest {
   @Tag("OPS-20")
   void refusesEvenRepairThatForgetsRevocation() {
     Revision known = Revision.NONE.next(DeploymentRecord.EMPTY.withRevoked(Set.of("cd")));
-    assertFalse(Revision.repaired(9, DeploymentRecord.EMPTY).follows(known));
+    assertFalse(Revision.repaired(9, DeploymentRecord.EMPTY).follows(known), "[OPS-20/revocation]");
   }
 }

@@ -86,6 +86,16 @@ public final class ServerTarget implements DeploymentTarget {
   private void applyInstance(Instance instance, boolean strict) throws IOException {
     if (strict && instance.isAbsent()) {
       failOn(guard.removalProblem(instance.name()));
+      failOn(
+          watcher
+              .folders()
+              .ownInstance(instance.name())
+              .map(
+                  own ->
+                      own
+                          + " would keep '"
+                          + instance.name()
+                          + "' running. Delete that file first."));
     }
     for (Path path : watcher.folders().listShared()) {
       ConfigurationFile file = ConfigurationFolders.readShared(path);

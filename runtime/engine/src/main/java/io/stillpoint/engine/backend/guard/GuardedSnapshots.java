@@ -68,9 +68,9 @@ public final class GuardedSnapshots implements SnapshotEngine {
       return new Snapshot(
           guarded(
               "openTableSnapshot",
-              // A hidden table has a status that is meant to keep clients away.
+              // The table that probes use has a status that is meant to keep clients away.
               () ->
-                  account.equals(SystemTables.ACCOUNT)
+                  account.equals(SystemTables.ACCOUNT) && table.equals(SystemTables.STAMPS.name())
                       ? snapshots.openTableSnapshot(account, table, deadline)
                       : TableSnapshots.open(snapshots, account, table, deadline)));
     } catch (RuntimeException e) {
