@@ -56,7 +56,7 @@ class CommandsTest {
   @Test
   void rejectsValueOnFlag() {
     for (String flag : List.of("--dry-run=", "--dry-run=false")) {
-      String message = shell.assertUsageError("backend:swap Music --to=pg " + flag).getMessage();
+      String message = shell.assertUsageError("swap:start Music --to=pg " + flag).getMessage();
       assertTrue(message.startsWith("Option '--dry-run' does not take a value"), message);
     }
   }
@@ -70,7 +70,7 @@ class CommandsTest {
   @Test
   void listsCommandsWithoutOptionalOptions() {
     shell.assertPrints("help", "\ntable:describe TABLE Shows");
-    shell.assertPrints("help", "\nbackend:swap --to=INSTANCE [TABLE] Moves a table");
+    shell.assertPrints("help", "\nswap:start --to=INSTANCE [TABLE] Moves a table");
     assertFalse(shell.run("help").contains("server:complete"));
     shell.assertFails("help no:such");
   }

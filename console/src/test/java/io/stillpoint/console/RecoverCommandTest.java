@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the requests and output of {@code backend:recover}. */
+/** Tests the requests and output of {@code table:recover}. */
 @Tag("OPS-1")
 class RecoverCommandTest {
   private final List<String> requests = new ArrayList<>();
@@ -39,10 +39,10 @@ class RecoverCommandTest {
             new Disagreement("1", "Songs", "Lost.", "", List.of("a remedy")));
     assertEquals(
         "Would serve 'Music' from 'pg'.\nMusic: Moved.\nSongs: Lost.\n  a remedy",
-        shell.assertFails("backend:recover --dry-run").output());
+        shell.assertFails("table:recover --dry-run").output());
     assertTrue(
         shell
-            .assertFails("backend:recover --json")
+            .assertFails("table:recover --json")
             .output()
             .contains("\"remedies\":[\"a remedy\"]"));
     assertEquals(List.of("[Music, pg, false, true]", "[Music, pg, false, false]"), requests);
@@ -54,7 +54,7 @@ class RecoverCommandTest {
         new BackendSummary(
             "pg", "postgres", "", BackendSummary.Status.REFUSED, "A copy.", false, true, "key"));
 
-    String output = shell().assertFails("backend:recover --dry-run").output();
+    String output = shell().assertFails("table:recover --dry-run").output();
 
     assertTrue(output.contains("'pg' could not be checked"), output);
   }
@@ -62,14 +62,14 @@ class RecoverCommandTest {
   @Test
   void passesOnOperatorsDecision() {
     TestShell shell = shell();
-    shell.assertPrints("backend:recover", "agree with the name registry");
+    shell.assertPrints("table:recover", "agree with the name registry");
     shell.assertPrints(
-        "backend:recover Music --use pg --discard-writes", "Now serving 'Music' from 'pg'.");
-    shell.assertPrints("backend:recover Music --forget --dry-run", "Would forget 'Music'.");
+        "table:recover Music --use pg --discard-writes", "Now serving 'Music' from 'pg'.");
+    shell.assertPrints("table:recover Music --forget --dry-run", "Would forget 'Music'.");
     assertEquals(List.of("[Music, pg, true, false]", "[Music, false, true]"), requests);
     for (String invalid :
         List.of("Music", "--discard-writes", "--use pg", "Music --use pg --forget")) {
-      shell.assertUsageError("backend:recover " + invalid);
+      shell.assertUsageError("table:recover " + invalid);
     }
   }
 }

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the requests and output of the {@code snapshot:} commands and {@code backend:copy}. */
+/** Tests the requests and output of the {@code snapshot:} commands and {@code instance:copy}. */
 @Tag("OPS-1")
 class SnapshotCommandsTest {
   static final SnapshotSummary OPEN =
@@ -107,7 +107,7 @@ class SnapshotCommandsTest {
   void copyReportsSize() {
     assertEquals(
         "Copied 80.0 KiB to /c.db.",
-        shell(Map.of("copy", 81_920L)).run("backend:copy local /c.db"));
+        shell(Map.of("copy", 81_920L)).run("instance:copy local /c.db"));
   }
 
   @Test

@@ -103,7 +103,7 @@ class SwapCommandsTest {
     String status =
         shell(Map.of("list", List.of(swap(State.CUT_OVER, null, Progress.NONE, true))))
             .run("swap:status");
-    assertTrue(status.contains("backend:recover"), status);
+    assertTrue(status.contains("table:recover"), status);
     assertFalse(status.contains("swap:finish") || status.contains("swap:back"), status);
   }
 
@@ -129,8 +129,8 @@ class SwapCommandsTest {
       results.put(method, recordRequest);
     }
     TestShell shell = shell(results);
-    shell.run("backend:swap Music --to pg --volatile");
-    shell.run("backend:swap --group shop --to pg");
+    shell.run("swap:start Music --to pg --volatile");
+    shell.run("swap:start --group shop --to pg");
     shell.run("swap:abort Music");
     shell.run("swap:back --group shop");
     shell.run("swap:finish Music Cities");
@@ -145,16 +145,16 @@ class SwapCommandsTest {
             "finish [Music, Cities] false",
             "finish [Music] true"),
         requests);
-    shell.assertUsageError("backend:swap Music");
-    shell.assertUsageError("backend:swap --to pg");
-    shell.assertUsageError("backend:swap Music --group shop --to pg");
+    shell.assertUsageError("swap:start Music");
+    shell.assertUsageError("swap:start --to pg");
+    shell.assertUsageError("swap:start Music --group shop --to pg");
     shell.assertUsageError("swap:finish");
     shell.assertUsageError("swap:finish Music --group shop");
   }
 
   @Test
   void dryRunEstimatesTimeAndFailsOnBlockers() {
-    String dryRun = "backend:swap Music --to pg --dry-run";
+    String dryRun = "swap:start Music --to pg --dry-run";
     planning(OptionalLong.of(30)).assertPrints(dryRun, "30 30 B 1 s none");
     planning(OptionalLong.empty()).assertPrints(dryRun, "unknown unknown unknown none");
     planning(OptionalLong.empty())

@@ -30,7 +30,7 @@ public final class NameRegistryCheck implements HealthCheck {
         ? new Result(OK, "Agrees with the reachable instances")
         : new Result(
             CRITICAL,
-            "%s (see backend:recover --dry-run). '%s': %s"
+            "%s (see table:recover --dry-run). '%s': %s"
                 .formatted(
                     Formats.count(found.size(), "disagreement"),
                     found.get(0).table(),

@@ -47,10 +47,10 @@ final class SwapRequest {
     String destination = " --to " + target + (allowVolatile ? " --volatile" : "");
     return switch (action) {
       case "dry-run" ->
-          audit("backend:swap", destination + " --dry-run", () -> dryRun(swaps, backends));
+          audit("swap:start", destination + " --dry-run", () -> dryRun(swaps, backends));
       case "start" ->
           audit(
-              "backend:swap",
+              "swap:start",
               destination,
               () -> swaps.begin(account, tables, target, allowVolatile));
       case "abort" -> audit("swap:abort", "", () -> swaps.abort(account, tables));

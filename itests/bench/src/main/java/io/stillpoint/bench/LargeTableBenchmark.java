@@ -92,7 +92,7 @@ final class LargeTableBenchmark implements AutoCloseable {
     load.requirePrefix("restored", beforeBackup);
     requireImportedItems("\"TableName\":\"restored\"");
     // The swap derives the index anew, and fails if that differs from the backfilled one.
-    time("swap", () -> runJob("swap", "backend:swap", "bench", "--to", "other"));
+    time("swap", () -> runJob("swap", "swap:start", "bench", "--to", "other"));
     load.requirePrefix("bench", load.acknowledged());
     requireImportedItems("\"TableName\":\"bench\",\"IndexName\":\"byA\"");
     report.line("%,d items were appended meanwhile, and none is missing", load.acknowledged());

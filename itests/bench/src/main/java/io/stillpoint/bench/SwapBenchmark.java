@@ -83,7 +83,7 @@ record SwapBenchmark(Report report, ServerProcess server, PacedPuts writer) {
         };
     writer.takeMaxLatencyMillis(); // Discard latencies from before this swap.
     long start = System.nanoTime();
-    server.shell().run("backend:swap", "bench", "--to", target);
+    server.shell().run("swap:start", "bench", "--to", target);
     Matcher pause = PAUSE.matcher(awaitState("CUT_OVER", sampler));
     if (!pause.find() || rate[0] == 0) {
       throw new IOException("swap:status reported no write pause or copy rate; use more items");

@@ -281,8 +281,8 @@ class AdminIT {
     assertEquals(409, admin.post("/api/swaps/abort", SWAP, AUTHORIZATION, session).statusCode());
     for (String command :
         List.of(
-            "backend:swap Moved --to other --dry-run",
-            "backend:swap Moved --to other",
+            "swap:start Moved --to other --dry-run",
+            "swap:start Moved --to other",
             "swap:back Moved",
             "swap:finish Moved")) {
       assertContains(

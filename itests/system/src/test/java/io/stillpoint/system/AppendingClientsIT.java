@@ -77,7 +77,7 @@ class AppendingClientsIT {
   @Test
   @Tag("RT-5")
   void swaps() throws Exception {
-    admin.shell("backend:swap", TABLE, "--to", "local");
+    admin.shell("swap:start", TABLE, "--to", "local");
     await("swap:status", "CUT_OVER");
     stopAndExpectEveryItem(null);
   }

@@ -157,7 +157,7 @@ class BaselineIT {
       server.command("backend:uninstall memory");
       server.command("backend:install " + jar);
       TestTable.withHashKey(client, "old").put(Map.of("pk", TestTable.s("a")));
-      server.command("backend:swap old --to local");
+      server.command("swap:start old --to local");
       server.command("swap:status old --wait");
       assertEquals(1, client.scan(scan -> scan.tableName("old")).count());
     }

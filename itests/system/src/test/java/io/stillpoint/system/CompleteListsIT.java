@@ -77,9 +77,9 @@ class CompleteListsIT {
   @Test
   @Tag("RT-5")
   void movesTheTablesOfAllAccounts() throws IOException {
-    String moveAll = "backend:swap --all-from old --to local";
+    String moveAll = "swap:start --all-from old --to local";
     createTable(OTHER, "Music", "local");
-    run("backend:swap Music --to old --account " + OTHER);
+    run("swap:start Music --to old --account " + OTHER);
     assertContains(
         run("swap:status Music --wait --account " + OTHER), "swap:finish Music --account " + OTHER);
     assertFails(moveAll + " --account " + DEFAULT, "only tables of other accounts");

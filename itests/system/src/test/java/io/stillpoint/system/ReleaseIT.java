@@ -197,7 +197,7 @@ class ReleaseIT {
         server.awaitServing("one");
         for (String move :
             List.of(
-                "backend:swap Books --to one --volatile", "swap:back Books", "swap:finish Books")) {
+                "swap:start Books --to one --volatile", "swap:back Books", "swap:finish Books")) {
           server.command(move);
           server.command("swap:status Books --wait");
           load.awaitAcknowledged();

@@ -197,12 +197,12 @@ class TimelineIT {
           second.awaitRefusal("is not the database that another server has been using");
 
           assertFalse(second.run("backend:info", "extra").contains("--discard-writes"));
-          assertFalse(second.run("backend:recover", "--dry-run").contains("--discard-writes"));
+          assertFalse(second.run("table:recover", "--dry-run").contains("--discard-writes"));
           assertFails(
-              second.run("backend:recover", "Orders", "--forget", "--discard-writes"),
+              second.run("table:recover", "Orders", "--forget", "--discard-writes"),
               "Cannot recover 'Orders'");
           assertFails(
-              second.run("backend:accept", "extra", "--discard-writes"), "Another server serves");
+              second.run("instance:accept", "extra", "--discard-writes"), "Another server serves");
           first.put(5, 5);
         }
       }
@@ -245,8 +245,8 @@ class TimelineIT {
     backend.copy(right, database);
     try (Server server = new Server("only", config)) {
       server.awaitRefusal("is on a timeline that was abandoned");
-      assertFails(server.run("backend:accept", "extra"), "Add --discard-writes");
-      server.admin.shell("backend:accept", "extra", "--discard-writes");
+      assertFails(server.run("instance:accept", "extra"), "Add --discard-writes");
+      server.admin.shell("instance:accept", "extra", "--discard-writes");
       server.put(10, 5);
       Waits.untilRestorable(server.client, "Orders", Instant.now());
 
@@ -271,7 +271,7 @@ class TimelineIT {
             "the second server has reported",
             () -> AdminClient.parse(first.run("server:list", "--json")).size() == 2);
 
-        assertFails(first.run("backend:swap", "Music", "--to", "extra"), "Not every server");
+        assertFails(first.run("swap:start", "Music", "--to", "extra"), "Not every server");
         DynamoDbException refusal =
             assertThrows(
                 DynamoDbException.class, () -> TestTable.withHashKey(first.client, "Orders"));

@@ -229,7 +229,7 @@ class LatestDataTest extends DeploymentsFixture {
           "the instance is refused",
           () ->
               server.engine.backends.instances().stream()
-                  .anyMatch(instance -> instance.toString().contains("backend:accept")));
+                  .anyMatch(instance -> instance.toString().contains("instance:accept")));
       server.engine.registry.timelines().choose("far", TestEngine.deadline());
       saveAndLose(server);
     }
@@ -260,7 +260,7 @@ class LatestDataTest extends DeploymentsFixture {
         key.replace(right.id(), "1-outdated"),
         content.replace(right.id(), "1-outdated").replaceFirst("\"era\":\\d+", "\"era\":9"));
 
-    // Like backend:recover, this gives the right copy a new revision.
+    // Like table:recover, this gives the right copy a new revision.
     server.client.ok("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}");
     put(server, 2, 5);
     archive(server, "Music");

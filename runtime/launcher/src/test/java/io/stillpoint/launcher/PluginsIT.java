@@ -121,7 +121,7 @@ class PluginsIT {
         rejection);
     Path unlisted = Files.copy(jar, folder.resolve("d/deploy/unlisted.jar"));
     StillpointProcess dropped =
-        stillpoint.awaitShown("d", "backend:quarantine", unlisted.getFileName().toString());
+        stillpoint.awaitShown("d", "instance:quarantine", unlisted.getFileName().toString());
     assertTrue(dropped.transcript().contains("is not among the jars"), dropped::transcript);
     assertShows(
         shell(0, "backend:info local"), "Bundle: +io\\.stillpoint\\.sqlite (?!0\\.1\\.7).*");

@@ -141,7 +141,7 @@ class ShellSessionIT {
         stillpoint.awaitShown("d", "snapshot:list", line.split(" ", -1)[2]);
         continue;
       }
-      if (line.startsWith("backend:swap")) {
+      if (line.startsWith("swap:start")) {
         addArchive();
       }
       StillpointProcess typed =

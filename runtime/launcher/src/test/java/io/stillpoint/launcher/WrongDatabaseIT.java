@@ -119,8 +119,8 @@ class WrongDatabaseIT {
     Files.delete(identity);
     String endpoint = Requests.endpoint(stillpoint.serve(START));
 
-    stillpoint.awaitShown("d", "backend:recover --dry-run", "--use other");
-    StillpointProcess adopt = stillpoint.start("backend:recover Kept --use other", "--data", "d");
+    stillpoint.awaitShown("d", "table:recover --dry-run", "--use other");
+    StillpointProcess adopt = stillpoint.start("table:recover Kept --use other", "--data", "d");
     assertEquals(0, adopt.awaitExit(), adopt::transcript);
     assertTrue(Requests.request(endpoint, "ListTables", "{}").contains("Kept"));
   }

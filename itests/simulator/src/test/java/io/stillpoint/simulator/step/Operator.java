@@ -48,7 +48,7 @@ final class Operator {
   /** Spans the servers' longest interval between polls, so that no work is still undiscovered. */
   private static final int CALM_ROUNDS = 3;
 
-  static final Pattern ACCEPT = Pattern.compile("backend:accept (\\w+)");
+  static final Pattern ACCEPT = Pattern.compile("instance:accept (\\w+)");
   private static final Pattern DELETE_OWNER = Pattern.compile("delete (deployments/\\S+)\\*");
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
@@ -172,7 +172,7 @@ final class Operator {
               requireDamage(warning);
               reportedInstances.add(Instance.named(instance));
               simulation.remedy(
-                  "backend:accept %s --discard-writes on %s".formatted(instance, server),
+                  "instance:accept %s --discard-writes on %s".formatted(instance, server),
                   () ->
                       site.call(
                           server, Recovery.class, recovery -> recovery.accept(instance, true)));

@@ -23,7 +23,7 @@ record SafeRemedies(Simulation simulation, Site site) {
   private void acceptIfAsked(Server server, InstanceState instance) {
     if (Operator.ACCEPT.matcher(instance.problem()).find()) {
       simulation.remedy(
-          "backend:accept %s on %s".formatted(instance.name(), server),
+          "instance:accept %s on %s".formatted(instance.name(), server),
           () ->
               site.call(
                   server, Recovery.class, recovery -> recovery.accept(instance.name(), false)));

@@ -125,7 +125,7 @@ record TableCommands(Simulation simulation, Site site) {
     Reply<?> reply =
         changeSwap(
             table,
-            "backend:swap --to " + target,
+            "swap:start --to " + target,
             (swaps, names) -> swaps.begin(table.name.account(), names, target.toString(), false));
     reply.ifSucceeded(summary -> table.destination = Optional.of(target));
     return reply;

@@ -50,7 +50,7 @@ class VerifyIT {
       load.awaitAcknowledged();
       AdminClient admin = new AdminClient(server);
       for (List<String> swap :
-          List.of(List.of("backend:swap", "busy", "--to", "ring"), List.of("swap:back", "busy"))) {
+          List.of(List.of("swap:start", "busy", "--to", "ring"), List.of("swap:back", "busy"))) {
         admin.shell(swap.get(0), swap.stream().skip(1).toArray(String[]::new));
         do {
           admin.shell("table:verify", "busy", "--rate", "200");

@@ -117,7 +117,7 @@ class MongoBundleIT {
       for (String target : targets) {
         server.awaitServing(target);
         load.awaitAcknowledged();
-        server.command("backend:swap", "load", "--to", target);
+        server.command("swap:start", "load", "--to", target);
         String status = server.command("swap:status", "load", "--wait", "--json");
         assertTrue(status.contains("\"servingInstance\":\"" + target + "\""), status);
         load.awaitAcknowledged();

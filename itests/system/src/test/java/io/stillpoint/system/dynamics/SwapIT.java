@@ -51,7 +51,7 @@ class SwapIT {
   }
 
   private static void swapTo(ServerProcess server, String to) throws Exception {
-    server.command("backend:swap", "load", "--to", to);
+    server.command("swap:start", "load", "--to", to);
     assertCutOver(server, to);
   }
 

@@ -134,7 +134,7 @@ public final class Tour {
     server.awaitServing(stop.instance());
     long start = System.nanoTime();
     long before = client.acknowledged();
-    server.command("backend:swap", TABLE, "--to", stop.instance());
+    server.command("swap:start", TABLE, "--to", stop.instance());
     String status = server.command("swap:status", TABLE, "--wait", "--json");
     assertTrue(status.contains("\"servingInstance\":\"" + stop.instance() + "\""), status);
     long after = client.acknowledged();

@@ -81,7 +81,7 @@ class PromtoolIT {
       admin.shell("backup:create", TABLE);
       admin.shell("table:verify", TABLE);
       SdkTable.create(sdk, "Moved", Workloads.TIMEOUT);
-      admin.shell("backend:swap", "Moved", "--to", "local");
+      admin.shell("swap:start", "Moved", "--to", "local");
       admin.shell(
           "migration:start",
           TABLE,

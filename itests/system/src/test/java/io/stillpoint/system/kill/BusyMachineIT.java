@@ -101,7 +101,7 @@ class BusyMachineIT {
                   == 4);
       createTable(server, sdk);
 
-      server.command("backend:swap", "Music", "--to", "ring");
+      server.command("swap:start", "Music", "--to", "ring");
       await(server, "the swap", () -> server.shell("swap:status").contains("cut over from local"));
       assertHoldsItemsOnCassandra(server, sdk, "Music");
 

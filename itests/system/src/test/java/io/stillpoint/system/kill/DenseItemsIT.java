@@ -128,7 +128,7 @@ class DenseItemsIT {
     server.command("table:import", "imported", file, "--key", "k:N");
     assertCopied("imported");
     server.awaitServing("other");
-    server.command("backend:swap", table, "--to", "other");
+    server.command("swap:start", table, "--to", "other");
     server.command("swap:status", table, "--wait");
     assertCopied(table);
   }

@@ -73,7 +73,7 @@ class GrowthIT {
       assertTrue(first.shell("health:check").contains("Set home=pg"));
       Files.write(a.resolve("etc/stillpoint.cfg"), files.get("stillpoint.cfg"));
       Workloads.await("the warning ends", () -> !first.shell("health:check").contains("Set home="));
-      first.command("backend:swap", "--all-from", "local", "--to", "pg");
+      first.command("swap:start", "--all-from", "local", "--to", "pg");
       Workloads.await(
           "the swap is finished", () -> first.shell("swap:finish", "Music").startsWith("0"));
 

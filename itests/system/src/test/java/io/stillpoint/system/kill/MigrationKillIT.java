@@ -236,7 +236,7 @@ class MigrationKillIT {
       server.command("exec", "backup:create signed --name early; backup:restore early restored");
       assertTrue(server.shell("migration:abort", "restored").contains("is not being migrated"));
       assertTrue(
-          server.shell("backend:swap", "signed", "--to", "local").contains("is being migrated"));
+          server.shell("swap:start", "signed", "--to", "local").contains("is being migrated"));
       System.out.println(server.command("migration:finish", "signed"));
 
       assertTrue(server.command("migration:status").contains("finished"));

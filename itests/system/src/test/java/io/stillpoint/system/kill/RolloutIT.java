@@ -72,7 +72,7 @@ class RolloutIT {
       succeeds(
           remote(
               0,
-              "backend:swap Counters --to main; swap:status Counters --wait; swap:finish Counters"));
+              "swap:start Counters --to main; swap:status Counters --wait; swap:finish Counters"));
     }
     assertEquals(Set.of("1.0.0"), deployment.versions());
   }

@@ -128,7 +128,7 @@ public final class StreamScenario implements AutoCloseable {
       servers.get(i % 2).kill();
       servers.get(i % 2).start();
     }
-    servers.get(0).command("backend:swap", TABLE, "--to", "other");
+    servers.get(0).command("swap:start", TABLE, "--to", "other");
     String status = servers.get(0).command("swap:status", TABLE, "--wait", "--json");
     assertTrue(status.contains("\"servingInstance\":\"other\""), status);
 

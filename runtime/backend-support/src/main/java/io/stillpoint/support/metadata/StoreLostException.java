@@ -19,7 +19,7 @@ public final class StoreLostException extends Exception {
     return new TransientException(
         ("The hidden table that holds the metadata store %s. It had the table names, access keys"
                 + " and jobs, so it is not created again. Restore the database, or see \"A lost"
-                + " metadata table\" in docs/operating/restore.md.")
+                + " metadata table\" in docs/operating/database-rollback.md.")
             .formatted(finding),
         new StoreLostException());
   }

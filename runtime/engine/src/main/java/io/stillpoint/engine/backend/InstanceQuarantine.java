@@ -65,7 +65,7 @@ public final class InstanceQuarantine {
                 + duration.toSeconds()
                 + " s after repeated failures; most recently it "
                 + violation.description()
-                + ". Use backend:quarantine to lift the quarantine.");
+                + ". Use instance:quarantine to lift the quarantine.");
       }
     }
   }

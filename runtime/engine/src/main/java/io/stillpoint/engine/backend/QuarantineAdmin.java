@@ -31,7 +31,7 @@ public final class QuarantineAdmin implements Quarantine {
   public void lift(String instance) {
     if (!quarantine.lift(instance)) {
       throw new AdminException(
-          "'" + instance + "' has not failed; backend:quarantine lists the instances that have.");
+          "'" + instance + "' has not failed; instance:quarantine lists the instances that have.");
     }
   }
 }

@@ -49,7 +49,7 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
         .map(
             timeline ->
                 ("The database of '%1$s' was found rolled back or empty at %2$s."
-                        + " Acknowledged writes may be lost. Check the data, then run backend:accept"
+                        + " Acknowledged writes may be lost. Check the data, then run instance:accept"
                         + " %1$s.")
                     .formatted(instance, Timelines.format(timeline.started())));
   }

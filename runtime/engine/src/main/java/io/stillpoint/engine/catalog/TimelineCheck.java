@@ -385,7 +385,7 @@ final class TimelineCheck {
   private Verdict refusedUnlessChosen(String finding) {
     return refused(
         ("%s. Correct the files in etc/, or put the right database back. To serve this one anyway,"
-                + " run backend:accept %s --discard-writes")
+                + " run instance:accept %s --discard-writes")
             .formatted(finding, target.name()));
   }
 

@@ -71,7 +71,7 @@ public record EngineSettings(
       SCHEMA
           .declareFamily("group.<name>", "(?s).*", nonEmptyListOf(Placement.PATTERN))
           .optional("None")
-          .describedAs("The tables that `backend:swap --group` moves together.");
+          .describedAs("The tables that `swap:start --group` moves together.");
 
   private static final Setting<String> REGION =
       SCHEMA

@@ -34,7 +34,7 @@ import org.osgi.service.component.annotations.Reference;
 /** Explains disagreements to the operator and validates the chosen remedy. */
 @Component(service = Recovery.class)
 public final class RecoveryAdmin implements Recovery {
-  private static final String STATUS_COMMAND = "backend:recover --dry-run";
+  private static final String STATUS_COMMAND = "table:recover --dry-run";
 
   private static final Duration ADMISSION_POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -112,7 +112,7 @@ public final class RecoveryAdmin implements Recovery {
         .findFirst()
         .map(
             hidden ->
-                "This server cannot check '%s', which the server %s serves. Run backend:recover there."
+                "This server cannot check '%s', which the server %s serves. Run table:recover there."
                     .formatted(hidden.getKey(), hidden.getValue()));
   }
 
@@ -134,7 +134,7 @@ public final class RecoveryAdmin implements Recovery {
 
   private static Disagreement explain(TableCopies table) {
     String command =
-        "backend:recover "
+        "table:recover "
             + table.name()
             + (table.account().equals(Caller.DEFAULT_ACCOUNT)
                 ? ""

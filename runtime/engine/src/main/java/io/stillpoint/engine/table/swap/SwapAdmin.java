@@ -285,7 +285,7 @@ public final class SwapAdmin implements Swaps {
               + advice);
     }
     if (next != State.ABORTING) {
-      // These calls throw if the job could only wait for an instance or for backend:recover.
+      // These calls throw if the job could only wait for an instance or for table:recover.
       for (Member member : record.members()) {
         context
             .registration(record, member)

@@ -140,7 +140,7 @@ final class SwapPlanner {
     LocatedTable source = Objects.requireNonNull(sources.get(member));
     if (source.swap() != null) {
       return List.of(
-          "Table '" + member.name() + "' is marked with an unknown swap. Run backend:recover.");
+          "Table '" + member.name() + "' is marked with an unknown swap. Run table:recover.");
     }
     return preconditions.checkMove(record, member, source, allowVolatile, List.of());
   }

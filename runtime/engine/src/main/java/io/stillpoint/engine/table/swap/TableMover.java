@@ -116,7 +116,7 @@ final class TableMover {
           table.waitReason =
               "The copies of '"
                   + table.member.name()
-                  + "' disagree with the name registry. Run backend:recover.";
+                  + "' disagree with the name registry. Run table:recover.";
       case ABORT ->
           table.abort("Table '" + table.member.name() + "' was removed or is in another swap.");
       case COMPLETE -> table.enter(SwapPhase.DONE);

@@ -206,7 +206,7 @@ class RestoredDatabaseTest {
       assertEquals(List.of(), tables.reclaim("far", List.of("FarAway/" + table)));
       Disagreement found = recovery(engine).disagreements().get(0);
       assertEquals("", found.safeInstance(), "the table may have been deleted on purpose");
-      assertEquals(List.of("backend:recover FarAway --use far"), found.remedies());
+      assertEquals(List.of("table:recover FarAway --use far"), found.remedies());
       recovery(engine).use(TestEngine.ACCOUNT, "FarAway", "far", false, false);
       assertEquals(table, engine.open("FarAway").id());
       assertEquals(List.of(), recovery(engine).disagreements());

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests particular restores around a swap, and the safeguards of {@code backend:recover}. */
+/** Tests particular restores around a swap, and the safeguards of {@code table:recover}. */
 @Tag("RT-5")
 @Tag("ci")
 class RecoveryTest {
@@ -151,8 +151,8 @@ class RecoveryTest {
     await("the disagreement is found", () -> !server.recovery.disagreements().isEmpty());
     assertEquals(
         List.of(
-            "backend:recover Music --use right --discard-writes",
-            "backend:recover Music --use left --discard-writes"),
+            "table:recover Music --use right --discard-writes",
+            "table:recover Music --use left --discard-writes"),
         server.recovery.disagreements().get(0).remedies());
   }
 
@@ -169,7 +169,7 @@ class RecoveryTest {
     cutOver();
     runOnceAt(Map.of(SwapStep.RELEASED, () -> server.loseTable("right", TABLE)));
     server.swaps.finish(ACCOUNT, List.of(TABLE));
-    server.awaitProblem(TABLE, "backend:recover");
+    server.awaitProblem(TABLE, "table:recover");
     server.recovery.use(ACCOUNT, TABLE, "left", true, false);
     server.awaitState(TABLE, "ENDED");
     assertTrue(server.get(TABLE, 0).contains("before"));
@@ -218,7 +218,7 @@ class RecoveryTest {
         "the swap is idle",
         () ->
             server.status(TABLE).isSettled()
-                || server.status(TABLE).problem().contains("backend:recover"));
+                || server.status(TABLE).problem().contains("table:recover"));
     assertFailsClosed();
   }
 

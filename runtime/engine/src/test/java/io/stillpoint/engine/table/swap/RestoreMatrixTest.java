@@ -173,7 +173,7 @@ class RestoreMatrixTest {
         () -> "the swap is idle: " + server.swaps.list(),
         () ->
             server.swaps.list().stream()
-                .allMatch(swap -> swap.isSettled() || swap.problem().contains("backend:recover")));
+                .allMatch(swap -> swap.isSettled() || swap.problem().contains("table:recover")));
   }
 
   /** Asserts that both servers either fail closed or write to the same copy, and returns which. */

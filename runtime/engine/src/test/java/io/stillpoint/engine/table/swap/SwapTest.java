@@ -745,7 +745,7 @@ class SwapTest {
     crashDuringSwapBack();
     server.loseTable("right", "Music");
     server = open();
-    server.awaitProblem("Music", "backend:recover");
+    server.awaitProblem("Music", "table:recover");
     AdminException error =
         assertThrows(
             AdminException.class,
@@ -799,7 +799,7 @@ class SwapTest {
     crashAt(SwapStep.CAUGHT_UP, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
     server.loseTable("right", "Music");
     server = open();
-    server.awaitProblem("Music", "backend:recover");
+    server.awaitProblem("Music", "table:recover");
 
     server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
 

@@ -15,15 +15,15 @@ import picocli.CommandLine.Parameters;
 
 /** Acknowledges a rollback, or chooses a database that the server has refused. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:accept")
+@CommandName("instance:accept")
 @Command(
     header = "Accepts an instance's database after a restore or a failover.",
     description =
         "Ends the warning about a database that was rolled back. With --discard-writes, also serves"
             + " a database that is refused because it is a copy or on an abandoned timeline."
             + " This command deletes nothing, and every timeline keeps its archives.",
-    footer = {"  backend:accept main", "  backend:accept main --discard-writes"})
-public final class BackendAccept extends ShellCommand {
+    footer = {"  instance:accept main", "  instance:accept main --discard-writes"})
+public final class InstanceAccept extends ShellCommand {
   @Reference volatile Optional<Recovery> recoveryService;
 
   @Parameters(paramLabel = "INSTANCE", description = "The instance whose database is right.")
@@ -38,7 +38,7 @@ public final class BackendAccept extends ShellCommand {
   protected String execute() {
     return switch (require(recoveryService).accept(instance, discardWrites)) {
       case CHOSEN ->
-          "'%s' now serves this database, on a new timeline. Check its tables with backend:recover --dry-run."
+          "'%s' now serves this database, on a new timeline. Check its tables with table:recover --dry-run."
               .formatted(instance);
       case ACKNOWLEDGED -> "Acknowledged the rollback of '%s'.".formatted(instance);
       case UNCHANGED -> "'%s' is serving, and has no rollback to acknowledge.".formatted(instance);

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 
 /** Lists and resolves disagreements between the name registry and the instances. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:recover")
+@CommandName("table:recover")
 @Command(
     header = "Brings tables back into service after a database restore.",
     description =
@@ -34,12 +34,12 @@ import picocli.CommandLine.Parameters;
             + " that need no decision, and lists the rest with their remedies. Exits with status 1"
             + " if any remain, or an instance cannot be checked. This command never deletes a copy.",
     footer = {
-      "  backend:recover --dry-run",
-      "  backend:recover",
-      "  backend:recover Music --use local --discard-writes",
-      "  backend:recover Music --forget --discard-writes"
+      "  table:recover --dry-run",
+      "  table:recover",
+      "  table:recover Music --use local --discard-writes",
+      "  table:recover Music --forget --discard-writes"
     })
-public final class BackendRecover extends ShellCommand {
+public final class TableRecover extends ShellCommand {
   @Reference volatile Optional<Recovery> recoveryService;
   @Reference Instances instances;
 
@@ -83,7 +83,7 @@ public final class BackendRecover extends ShellCommand {
         instance != null
             ? use(recovery, account.id(), table, instance)
             : forgetTable(recovery, table);
-    return output.render(check(recovery, List.of(action)), BackendRecover::format);
+    return output.render(check(recovery, List.of(action)), TableRecover::format);
   }
 
   private RuntimeException wrongOptions() {
@@ -100,7 +100,7 @@ public final class BackendRecover extends ShellCommand {
       }
     }
     Report report = check(recovery, actions);
-    String text = output.render(report, BackendRecover::format);
+    String text = output.render(report, TableRecover::format);
     if (!report.disagreements().isEmpty()) {
       throw CommandException.failedWithOutput(
           text, Formats.count(report.disagreements().size(), "disagreement") + " to resolve.");

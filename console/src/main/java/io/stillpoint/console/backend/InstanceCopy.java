@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
 
 /** Takes an online copy of an embedded database. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:copy")
+@CommandName("instance:copy")
 @Command(
     header = "Copies an embedded database to a file while it serves.",
-    footer = "  backend:copy local /srv/copies/local.db")
-public final class BackendCopy extends ShellCommand {
+    footer = "  instance:copy local /srv/copies/local.db")
+public final class InstanceCopy extends ShellCommand {
   @Reference volatile Optional<Snapshots> snapshotService;
 
   @Parameters(index = "0", paramLabel = "INSTANCE", description = "The instance to copy.")

@@ -34,18 +34,18 @@ import picocli.CommandLine.Parameters;
 
 /** Starts a swap, or checks whether one could start. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:swap")
+@CommandName("swap:start")
 @Command(
     header = "Moves a table to another instance while it serves.",
     description =
         "The swap runs in the background; follow it with swap:status. After cutover, the old copy stays as of that moment until swap:finish deletes it or swap:back catches it up and moves the table back. Tables that share transactions must move together, with --group or --all-from.",
     footer = {
-      "  backend:swap Music --to pg --dry-run",
-      "  backend:swap Music --to pg",
-      "  backend:swap --group shop --to pg",
-      "  backend:swap --all-from local --to pg"
+      "  swap:start Music --to pg --dry-run",
+      "  swap:start Music --to pg",
+      "  swap:start --group shop --to pg",
+      "  swap:start --all-from local --to pg"
     })
-public final class BackendSwap extends ShellCommand {
+public final class SwapStart extends ShellCommand {
   @Reference volatile Optional<Swaps> swapService;
   @Reference volatile Optional<Tables> tableService;
   @Reference volatile Optional<Backends> backendService;

@@ -26,13 +26,13 @@ import picocli.CommandLine.Option;
 
 /** Lists contract violations and rejected deployments, or lifts an instance's quarantine. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:quarantine")
+@CommandName("instance:quarantine")
 @Command(
     header = "Lists misbehaving instances and rejected files in deploy/.",
     description =
         "An instance that violates the storage contract is MONITORED and keeps serving. After repeated violations it is QUARANTINED for a limited time.",
-    footer = {"  backend:quarantine", "  backend:quarantine --lift archive"})
-public final class BackendQuarantine extends ShellCommand {
+    footer = {"  instance:quarantine", "  instance:quarantine --lift archive"})
+public final class InstanceQuarantineCommand extends ShellCommand {
   @Reference volatile Optional<Quarantine> quarantineService;
   @Reference volatile Optional<Plugins> pluginService;
 
@@ -76,7 +76,7 @@ public final class BackendQuarantine extends ShellCommand {
     for (RejectedFile file : require(pluginService, PLUGIN_MANAGER).rejectedFiles()) {
       rows.add(new Row("deploy/" + file.name(), State.REJECTED, 1, Duration.ZERO, file.reason()));
     }
-    return output.render(rows, BackendQuarantine::format);
+    return output.render(rows, InstanceQuarantineCommand::format);
   }
 
   private static String format(List<Row> rows) {
