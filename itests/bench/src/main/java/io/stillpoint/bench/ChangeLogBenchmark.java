@@ -42,7 +42,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
   private static final int PAUSES_PER_PERIOD = 6;
   private static final int POLLS_PER_PAUSE = 9;
   private static final int WARM_UP_PUTS = 500;
-  private static final Pattern SENT = Pattern.compile("\"NewImage\":\\{\"at\":\\{\"N\":\"(-?\\d+)");
+  static final Pattern SENT = Pattern.compile("\"NewImage\":\\{\"at\":\\{\"N\":\"(-?\\d+)");
 
   static void runOnSqlite(Report report) throws Exception {
     try (Scratch folder = Scratch.create("stream")) {
@@ -170,7 +170,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
               "UpdateTable",
               json(
                   "{'TableName':'bench','StreamSpecification':{'StreamEnabled':%s}}",
-                  enabled ? "true,'StreamViewType':'NEW_AND_OLD_IMAGES'" : "false"));
+                  enabled ? json("true,'StreamViewType':'NEW_AND_OLD_IMAGES'") : "false"));
     }
   }
 
@@ -190,7 +190,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return percentileMillis(readLatencies(latestIterators(), time), 99);
   }
 
-  private static double percentileMillis(List<Long> nanos, int percent) {
+  static double percentileMillis(List<Long> nanos, int percent) {
     Collections.sort(nanos);
     return nanos.get(nanos.size() * percent / 100) / 1e6;
   }
@@ -278,7 +278,7 @@ record ChangeLogBenchmark(Report report, Client client, String backend) {
     return client.call("DescribeTable", json("{'TableName':'bench'}"));
   }
 
-  private static String timedPut(long number) {
+  static String timedPut(long number) {
     return json(
         "{'TableName':'bench','Item':{'pk':{'S':'p%04d'},'sk':{'S':'s%03d'},'at':{'N':'%d'},'data':{'S':'%s'}}}",
         number % PARTITIONS,

@@ -65,7 +65,7 @@ public final class SqliteCoordination implements CoordinationStore, StoreTransfe
 
   @Override
   public Epoch epoch(Deadline deadline) {
-    return database.get().readBriefly(EpochSql::current, deadline);
+    return database.get().read(EpochSql::current, deadline);
   }
 
   @Override

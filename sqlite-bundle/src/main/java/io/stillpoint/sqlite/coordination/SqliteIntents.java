@@ -72,6 +72,6 @@ final class SqliteIntents implements Intents {
 
   @Override
   public List<Intent> active(Deadline deadline) {
-    return database.get().readBriefly(c -> IntentSql.active(c, IS_ACTIVE), deadline);
+    return database.get().read(c -> IntentSql.active(c, IS_ACTIVE), deadline);
   }
 }

@@ -50,12 +50,12 @@ final class SqliteJobs implements JobQueue {
 
   @Override
   public Optional<Job> find(String id, Deadline deadline) {
-    return database.get().readBriefly(c -> JobSql.find(c, id), deadline);
+    return database.get().read(c -> JobSql.find(c, id), deadline);
   }
 
   @Override
   public List<Job> unfinished(String queue, int limit, Deadline deadline) {
-    return database.get().readBriefly(c -> JobSql.unfinished(c, queue, limit), deadline);
+    return database.get().read(c -> JobSql.unfinished(c, queue, limit), deadline);
   }
 
   @Override

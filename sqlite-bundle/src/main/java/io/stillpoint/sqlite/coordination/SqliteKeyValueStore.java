@@ -39,12 +39,12 @@ final class SqliteKeyValueStore implements VersionedKeyValueStore {
 
   @Override
   public Optional<VersionedRow> get(String collection, String key, Deadline deadline) {
-    return database.get().readBriefly(c -> RevisionSql.get(c, collection, key), deadline);
+    return database.get().read(c -> RevisionSql.get(c, collection, key), deadline);
   }
 
   @Override
   public List<VersionedRow> list(String collection, String after, int limit, Deadline deadline) {
-    return database.get().readBriefly(c -> RevisionSql.list(c, collection, after, limit), deadline);
+    return database.get().read(c -> RevisionSql.list(c, collection, after, limit), deadline);
   }
 
   @Override

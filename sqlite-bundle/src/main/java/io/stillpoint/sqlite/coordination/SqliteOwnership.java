@@ -26,7 +26,7 @@ final class SqliteOwnership implements Ownership {
 
   @Override
   public Optional<FencingToken> current(String resource, Deadline deadline) {
-    return database.get().readBriefly(c -> OwnerSql.current(c, resource), deadline);
+    return database.get().read(c -> OwnerSql.current(c, resource), deadline);
   }
 
   @Override
@@ -96,9 +96,7 @@ final class SqliteOwnership implements Ownership {
   @Override
   public List<Action> actions(
       FencingToken.Kind kind, String subject, long after, int limit, Deadline deadline) {
-    return database
-        .get()
-        .readBriefly(c -> OwnerSql.actions(c, kind, subject, after, limit), deadline);
+    return database.get().read(c -> OwnerSql.actions(c, kind, subject, after, limit), deadline);
   }
 
   @Override

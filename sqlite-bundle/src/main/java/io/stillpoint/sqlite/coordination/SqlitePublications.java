@@ -83,17 +83,17 @@ final class SqlitePublications implements Publications {
 
   @Override
   public Optional<Publication> find(String name, Deadline deadline) {
-    return database.get().readBriefly(c -> PublicationSql.find(c, name), deadline);
+    return database.get().read(c -> PublicationSql.find(c, name), deadline);
   }
 
   @Override
   public List<Bytes> parts(String id, Deadline deadline) {
-    return database.get().readBriefly(c -> PublicationSql.parts(c, id), deadline);
+    return database.get().read(c -> PublicationSql.parts(c, id), deadline);
   }
 
   @Override
   public List<PinnedRevision> sources(String id, Deadline deadline) {
-    return database.get().readBriefly(c -> PublicationSql.sources(c, id), deadline);
+    return database.get().read(c -> PublicationSql.sources(c, id), deadline);
   }
 
   @Override

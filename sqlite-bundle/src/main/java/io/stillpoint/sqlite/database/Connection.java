@@ -44,7 +44,10 @@ public final class Connection implements SqlSession, AutoCloseable {
   private static final int PROGRESS_INTERVAL_STEPS = 1_000;
 
   /** A change of the schema is likely to be followed by another within this time, or by none. */
-  private static final Duration SCHEMA_BURST = Duration.ofMillis(200);
+  private static final Duration SCHEMA_BURST = Duration.ofSeconds(2);
+
+  /** The number of relations and indexes from which parsing the schema takes milliseconds. */
+  private static final int LARGE_SCHEMA = 1_000;
 
   private final SQLiteConnection connection;
   private volatile Deadline schemaSettles = Deadline.after(Duration.ZERO);
@@ -190,11 +193,13 @@ public final class Connection implements SqlSession, AutoCloseable {
   /** Creates or drops a relation. */
   public void changeSchema(String sql) throws SQLException {
     executeOnce(sql);
-    schemaSettles = Deadline.after(SCHEMA_BURST);
+    if (queryLong("SELECT count(*) FROM sqlite_schema") >= LARGE_SCHEMA) {
+      schemaSettles = Deadline.after(SCHEMA_BURST);
+    }
   }
 
-  /** Returns whether this connection has just changed the schema. Thread-safe. */
-  boolean isChangingSchema() {
+  /** Returns whether this connection has just changed a large schema. Thread-safe. */
+  boolean isChangingLargeSchema() {
     return !schemaSettles.hasPassed();
   }
 

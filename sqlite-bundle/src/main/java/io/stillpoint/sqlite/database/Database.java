@@ -66,9 +66,6 @@ public final class Database {
   /** Interval between deadline checks, and so the longest delay in detecting an expired call. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** How long a short read waits for the writer's connection: a few ordinary transactions. */
-  private static final Duration WRITER_WAIT = Duration.ofMillis(200);
-
   private static final int PROBE_BYTES = 64 << 10;
 
   private final String instance;
@@ -78,6 +75,13 @@ public final class Database {
   private final Connection writeConnection;
   private final Writer writer;
   private final ReaderPool readers;
+
+  /**
+   * Lends the writer's connection to reads, under the lock. It is not closed unless it is {@link
+   * #readers}.
+   */
+  private final ReaderPool writerAsReader;
+
   private final BlockingCalls readThreads;
 
   /** Fewer than the connections, so that range reads leave some for reads by key. */
@@ -107,6 +111,7 @@ public final class Database {
     writer =
         new Writer(instance, writeConnection, connectionLock, new WriterEvents(), System::nanoTime);
     readers = new ReaderPool(readConnections);
+    writerAsReader = path == null ? readers : new ReaderPool(List.of(writeConnection));
     readThreads = new BlockingCalls("stillpoint-sqlite-reader-" + instance, readConnections.size());
     rangeThreads =
         new BlockingCalls(
@@ -211,6 +216,7 @@ public final class Database {
 
   private void enforceDeadlines() {
     readers.enforceDeadlines();
+    writerAsReader.enforceDeadlines();
     writer.enforceDeadlines();
   }
 
@@ -245,6 +251,12 @@ public final class Database {
       if (path == null) {
         return readLocked(query, deadline);
       }
+      if (writeConnection.isChangingLargeSchema()) {
+        // Any other connection would parse the whole schema after each change, and could fall
+        // behind
+        // until its deadline. The unused reader keeps the database from being closed meanwhile.
+        return readers.read(unused -> readOnWriter(query, deadline), deadline);
+      }
       return readers.read(query, deadline);
     } catch (ReaderPool.BusyException e) {
       throw new TransientException(withInstanceName(Failures.message(e)), e);
@@ -262,44 +274,6 @@ public final class Database {
     }
   }
 
-  /**
-   * Like {@link #read}, for a short query outside a transaction.
-   *
-   * <p>After each change of the schema, every other connection must parse all of it again. With
-   * many tables, it can change again meanwhile, and such a query starts over until its deadline.
-   * While the schema is changing, the query therefore runs on the writer's connection, between two
-   * transactions.
-   */
-  public <T> T readBriefly(Query<T> query, Deadline deadline) {
-    // The borrowed reader keeps the database from being closed, even if it stays unused.
-    return read(
-        reader -> {
-          if (!isChangingSchema() || !tryLockWriter()) {
-            return query.run(reader);
-          }
-          try {
-            return query.run(writeConnection);
-          } finally {
-            connectionLock.unlock();
-          }
-        },
-        deadline);
-  }
-
-  /** Returns whether a relation has just been created or dropped. See {@link #readBriefly}. */
-  public boolean isChangingSchema() {
-    return writeConnection.isChangingSchema();
-  }
-
-  private boolean tryLockWriter() {
-    try {
-      return connectionLock.tryLock(WRITER_WAIT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
   /** Queues a {@link #read} without blocking. Dependent actions may run on a reader thread. */
   public <T> CompletionStage<T> submitRead(Query<T> query, Deadline deadline) {
     return readThreads.submit(deadline, () -> read(query, deadline));
@@ -310,18 +284,26 @@ public final class Database {
     return rangeThreads.submit(deadline, () -> read(query, deadline));
   }
 
+  private <T> T readOnWriter(Query<T> query, Deadline deadline) throws SQLException {
+    try {
+      return readLocked(query, deadline);
+    } catch (ReaderPool.BusyException e) {
+      throw new TransientException(withInstanceName(Failures.message(e)), e);
+    }
+  }
+
   private <T> T readLocked(Query<T> query, Deadline deadline)
       throws SQLException, ReaderPool.BusyException {
     try {
       if (!connectionLock.tryLock(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
-        throw new ReaderPool.BusyException("timed out waiting for the in-memory database");
+        throw new ReaderPool.BusyException("timed out waiting for the writer");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ReaderPool.BusyException("the calling thread was interrupted");
     }
     try {
-      return readers.read(query, deadline);
+      return writerAsReader.read(query, deadline);
     } finally {
       connectionLock.unlock();
     }

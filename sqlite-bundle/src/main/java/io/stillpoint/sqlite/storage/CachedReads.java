@@ -29,9 +29,8 @@ record CachedReads(Database database, Catalog catalog, ItemCache cache, PointRea
     return database.submitRead(
         connection -> {
           long stamp = cache.stamp();
-          // The transaction of readMany pins the schema, which is then parsed only once.
           List<Entry> entries =
-              keys.size() == 1 && tables.size() == 1 && !database.isChangingSchema()
+              keys.size() == 1 && tables.size() == 1
                   ? Collections.singletonList(reads.readOne(connection, tables.get(0), keys.get(0)))
                   : reads.readMany(connection, tables, keys);
           cache.fill(cacheKeys, entries, stamp);

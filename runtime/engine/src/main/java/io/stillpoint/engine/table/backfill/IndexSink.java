@@ -47,7 +47,7 @@ final class IndexSink implements Sink {
   /** The size of a commit beside requests, which may have to wait for its locks. */
   private static final int SMALL_COMMIT = 25;
 
-  private static final int LARGE_COMMIT = 2_000;
+  private static final int LARGE_COMMIT = 1_000;
 
   /** On an idle instance, commits grow while they take less than this. */
   private static final Duration QUICK = Duration.ofMillis(100);
