@@ -32,6 +32,7 @@
     <module>runtime/engine</module>
     <module>runtime/backup</module>
     <module>runtime/migration</module>
+    <module>runtime/triggers</module>
     <module>runtime/engine-bundle</module>
     <module>runtime/listener</module>
     <module>runtime/http</module>
@@ -125,6 +126,7 @@
     <aircompressor.version>2.0.3</aircompressor.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <fastcsv.version>4.1.0</fastcsv.version>
+    <ion.version>1.11.11</ion.version>
     <tink.version>1.24.0</tink.version>
     <awssdk.version>2.59.7</awssdk.version>
     <awssdk.v1.version>1.12.797</awssdk.v1.version>
@@ -192,6 +194,11 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-triggers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -615,6 +622,11 @@
         <groupId>de.siegmar</groupId>
         <artifactId>fastcsv</artifactId>
         <version>${fastcsv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.amazon.ion</groupId>
+        <artifactId>ion-java</artifactId>
+        <version>${ion.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId>

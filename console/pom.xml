@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-triggers</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-listener</artifactId>
     </dependency>
     <dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>stillpoint-engine-bundle</artifactId>
   <name>Stillpoint engine bundle</name>
-  <description>Joins the engine, backups and migration into one OSGi bundle</description>
+  <description>Joins the engine, backups, migration and triggers into one OSGi bundle</description>
 
   <dependencies>
     <dependency>
@@ -24,6 +24,10 @@
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-migration</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-triggers</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.felix</groupId>

@@ -11,6 +11,7 @@ module io.stillpoint.console {
   requires io.stillpoint.backup;
   requires io.stillpoint.engine;
   requires io.stillpoint.migration;
+  requires io.stillpoint.triggers;
   requires io.stillpoint.listener;
   requires io.stillpoint.plugins;
   requires io.stillpoint.support;

@@ -29,12 +29,15 @@
         <include>docs/**</include>
         <!-- By name, since running an example leaves files behind. Cities and the tour need a checkout. -->
         <include>examples/*/README.md</include>
+        <include>examples/cities/seed/*</include>
         <include>examples/compose/compose.yaml</include>
         <include>examples/disaster-recovery/helpers.sh</include>
         <include>examples/kcl/Replicator.java</include>
         <include>examples/kcl/pom.xml</include>
         <include>examples/kubernetes/*.yaml</include>
         <include>examples/kubernetes/etc/*.cfg</include>
+        <include>examples/lambda/*.js</include>
+        <include>examples/lambda/package.json</include>
         <include>examples/opentofu/main.tf</include>
         <include>examples/testcontainers/pom.xml</include>
         <include>examples/testcontainers/src/*.java</include>

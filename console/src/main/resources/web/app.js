@@ -12,7 +12,7 @@ import { PluginsPage } from './plugins.js';
 import { PollerPage } from './poller.js';
 import { RecoveryPage } from './recovery.js';
 import { ServersPage } from './servers.js';
-import { currentUser, dialog, onChange, poll, resources, showDialog, signOut, trackUse, used } from './store.js';
+import { currentUser, dialog, onChange, poll, resources, showDialog, signIn, signOut, trackUse, used } from './store.js';
 import { TablePage } from './table.js';
 import { TablesPage } from './tables.js';
 import { button, el, h, notice, render, withData } from './ui.js';
@@ -83,8 +83,18 @@ function update() {
   pollVisible();
 }
 
+/** Signs in with the link that --dev prints, and takes its token out of the address bar. */
+function followSignInLink() {
+  const [, token] = /^#sign-in=([\w-]+)$/.exec(location.hash) ?? [];
+  if (!token) return;
+  history.replaceState(null, '', '#items');
+  signIn(token).catch(showSignIn);
+}
+
 onChange(update);
+followSignInLink();
 addEventListener('hashchange', () => {
+  followSignInLink();
   showDialog(null);
   // The Tab key continues in the new page, and a screen reader announces it.
   setTimeout(() => document.querySelector('h1')?.focus({ preventScroll: true }));

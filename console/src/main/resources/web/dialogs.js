@@ -35,11 +35,13 @@ export class Form extends Component {
   }
 }
 
+const dataOption = (folder) => (folder ? ` --data '${folder.replaceAll("'", "'\\''")}'` : '');
+
 export function SignIn({ cancel, title = 'Sign in', onSignedIn = () => {} }) {
   const submit = (fields) => signIn(fields.get('token')).then(onSignedIn);
   return h(Form, { title, action: 'Sign in', submit, cancel },
     el('p', 'Run this on the server, then paste the token that it prints. An operator’s token works too.'),
-    el('pre', 'bin/stillpoint console:token'),
+    el('pre', `bin/stillpoint console:token${dataOption(resources.session.data?.dataFolder)}`),
     el('label.field', 'Token', el('input', { name: 'token', type: 'password', required: true, autocomplete: 'off' })));
 }
 

@@ -2,6 +2,8 @@
 
 import { SignIn, close } from './dialogs.js';
 import * as format from './format.js';
+import { AddItem, ChangeItem, createTableButton, mayEdit, toJson } from './item-dialogs.js';
+import { QueryForm } from './query-form.js';
 import { currentUser, resources, select, showDialog, use } from './store.js';
 import { Component, button, card, chip, el, empty, h, loading, notice, pager, withData } from './ui.js';
 
@@ -10,8 +12,8 @@ const MAX_COLUMNS = 30;
 const MAX_CELL_LENGTH = 200;
 const MAX_JSON_LENGTH = 2000;
 
-/** A filter may drop most items, so one click reads on, but never through a whole large table. */
-const LIMITS = [PAGE_SIZE, 1000, 1000, 1000];
+/** A filter may drop most items, so later requests for one page read more. */
+const SCAN_LIMIT = 1000;
 const ENOUGH_CHARACTERS = 500_000;
 
 const { visible } = format;
@@ -37,21 +39,22 @@ function cell(item, name) {
   return el(type === 'N' ? 'span.literal' : `.value${item[name].S ? '' : '.literal'}`, { title: `Type ${type}` }, text);
 }
 
-/** Writes DynamoDB JSON with one attribute per line. Indenting nested values could multiply their size. */
-const toJson = (item) =>
-  `{\n${Object.entries(item)
-    .map(([name, value]) => visible(`  ${JSON.stringify(name)}: ${JSON.stringify(value)}`))
-    .join(',\n')}\n}`;
-
-function openButton(item, number) {
-  const open = () => showDialog(el('fieldset',
+/** Returns the buttons of an item. The `table` is absent unless its items may be changed. */
+function itemButtons(item, number, table) {
+  const action = (label, dialog) =>
+    button(label, () => showDialog(dialog()), 'plain', { 'aria-label': `${label} item ${number}` });
+  const whole = () => el('fieldset',
     el('h2', { id: 'form-title' }, `Item ${number}`),
     el('pre.json', { tabindex: 0 }, toJson(item)),
-    el('footer', button('Close', close))));
-  return button('Open', open, 'plain', { 'aria-label': `Open item ${number}` });
+    el('footer', button('Close', close)));
+  const editable = table?.description.KeySchema.every((key) => Object.hasOwn(item, key.AttributeName));
+  return el('.switch',
+    action('Open', whole),
+    editable && action('Edit', () => h(ChangeItem, { table, item })),
+    editable && action('Delete', () => h(ChangeItem, { table, item, deleting: true })));
 }
 
-function grid(items, first, keys) {
+function grid(items, first, keys, table) {
   const found = new Set(items.flatMap((item) => Object.keys(item)));
   const names = [...new Set([...keys.filter((key) => found.has(key)), ...[...found].sort()])];
   const shown = names.slice(0, MAX_COLUMNS);
@@ -63,12 +66,12 @@ function grid(items, first, keys) {
       el('thead', el('tr', el('th'), shown.map((name) =>
         el('th', el('.value', heading(name), keys.includes(name) && el('span.tag', 'key')))))),
       el('tbody', items.map((item, index) =>
-        el('tr', el('td', openButton(item, first + index)), shown.map((name) => el('td', cell(item, name)))))))),
+        el('tr', el('td', itemButtons(item, first + index, table)), shown.map((name) => el('td', cell(item, name)))))))),
   ];
 }
 
-const documents = (items, first) => items.map((item, index) =>
-  el('.document', el('pre.json', shorten(toJson(item), MAX_JSON_LENGTH)), openButton(item, first + index)));
+const documents = (items, first, table) => items.map((item, index) =>
+  el('.document', el('pre.json', shorten(toJson(item), MAX_JSON_LENGTH)), itemButtons(item, first + index, table)));
 
 /** Shows a page of items. Polling redraws the console every second, which this component skips. */
 class ItemList extends Component {
@@ -76,39 +79,65 @@ class ItemList extends Component {
     return items !== this.props.items || view !== this.props.view || String(keys) !== String(this.props.keys);
   }
 
-  render({ items, first, view, keys }) {
-    return el('div', view === 'JSON' ? documents(items, first) : grid(items, first, keys));
+  render({ items, first, view, keys, table }) {
+    return el('div', view === 'JSON' ? documents(items, first, table) : grid(items, first, keys, table));
   }
 }
 
-/** Reads on from a position, and returns at least one page, which may be empty, and the next position. */
-async function readPages(query, position) {
+/**
+ * Reads on from a position until a page is full, the table ends, or `keepGoing` returns false for the number of matches.
+ * Returns at least one page, which may be empty, the next position and the name of the table.
+ */
+async function readPages(query, position, keepGoing) {
   const items = [];
   let nextToken = position;
-  for (const limit of LIMITS) {
+  let limit = PAGE_SIZE;
+  let full;
+  let source;
+  do {
     const response = await select({ ...query, limit, nextToken });
     items.push(...response.Items);
     nextToken = response.NextToken;
-    if (!nextToken || items.length >= PAGE_SIZE || JSON.stringify(items).length > ENOUGH_CHARACTERS) break;
-  }
+    source = response.TableName;
+    limit = SCAN_LIMIT;
+    full = items.length >= PAGE_SIZE || JSON.stringify(items).length > ENOUGH_CHARACTERS;
+  } while (nextToken && !full && keepGoing(items.length));
   const pages = Array.from({ length: Math.max(1, Math.ceil(items.length / PAGE_SIZE)) },
     (_, index) => items.slice(index * PAGE_SIZE, (index + 1) * PAGE_SIZE));
-  return { pages, nextToken };
+  return { pages, nextToken, source };
 }
+
+const describe = (account, name) => use(`table:${account}:${name}`).data?.description;
 
 class Explorer extends Component {
   state = { ...this.props.initial, statement: selectAll(this.props.initial.name), view: 'Table', pages: [] };
 
+  componentWillUnmount() {
+    this.stopped = true;
+  }
+
   /** Adds pages to the `earlier` ones, and shows the first of them. */
   async read(query, earlier, position) {
     if (this.state.busy) return;
-    this.setState({ query, pages: earlier, busy: true, error: null });
+    this.stopped = false;
+    this.setState({ query, pages: earlier, busy: true, progress: null, error: null });
+    let requests = 0;
+    const keepGoing = (matches) => {
+      this.setState({ progress: `Searching: ${format.count(matches)} found in ${format.plural(++requests, 'page')} so far.` });
+      return !this.stopped;
+    };
     try {
-      const { pages, nextToken } = await readPages(query, position);
-      this.setState({ pages: [...earlier, ...pages], page: earlier.length, nextToken, busy: false });
+      const { pages, nextToken, source } = await readPages(query, position, keepGoing);
+      this.setState({ pages: [...earlier, ...pages], page: earlier.length, nextToken, source, busy: false });
     } catch (error) {
       this.setState({ error: error.message, busy: false });
     }
+  }
+
+  /** Returns what the dialogs need to change a table's items, if that is allowed. */
+  editable(account, description) {
+    const onChanged = () => this.read(this.state.query ?? { account, statement: selectAll(description.TableName) }, []);
+    return mayEdit() && description ? { account, description, onChanged } : undefined;
   }
 
   editor(tables, { account, name, statement, busy }) {
@@ -118,10 +147,10 @@ class Explorer extends Component {
     };
     const choose = (event) => {
       const [chosenAccount, chosen] = event.target.value.split('/');
-      this.setState({ account: chosenAccount, name: chosen, statement: selectAll(chosen) });
+      this.setState({ account: chosenAccount, name: chosen, statement: selectAll(chosen), query: null, pages: [] });
     };
     return el('form.query', { onSubmit: run },
-      el('label.field', 'Table', el('select', { value: `${account}/${name}`, onChange: choose }, tables.map((row) =>
+      el('label.field', 'Table', el('select', { value: `${account}/${name}`, onChange: choose, disabled: busy }, tables.map((row) =>
         el('option', { value: `${row.account}/${row.name}` }, format.tableName(row.account, row.name))))),
       el('label.field', 'Statement', el('textarea', {
         name: 'statement',
@@ -136,19 +165,19 @@ class Explorer extends Component {
       el('button.primary', { title: 'Ctrl+Enter', 'aria-disabled': busy }, 'Run'));
   }
 
-  results({ query, pages, page, nextToken, view, busy }) {
+  results({ query, source, pages, page, nextToken, view, busy }) {
     if (!query) return empty('No statement has run', 'Name the partition key in WHERE to avoid a scan.');
     if (pages.length === 0) return busy && loading();
-    // The statement may name another table than the chosen one. A wrong guess only leaves the key columns unmarked.
-    const [, quoted, bare] = /\bfrom\s+(?:"([\w.-]+)"|(\w+))/i.exec(query.statement) ?? [];
-    const schema = use(`table:${query.account}:${quoted ?? bare}`).data?.description.KeySchema ?? [];
+    // The statement may name another table than the chosen one.
+    const description = describe(query.account, source);
+    const keys = description?.KeySchema.map((key) => key.AttributeName) ?? [];
     const items = pages[page];
     const first = pages.slice(0, page).flat().length + 1;
     const readOn = nextToken && (() => this.read(query, pages, nextToken));
     const next = page === pages.length - 1 ? readOn : () => this.setState({ page: page + 1 });
     const range = items.length > 0 ? `Items ${format.count(first)} to ${format.count(first + items.length - 1)}` : '';
     return [
-      items.length > 0 && h(ItemList, { items, first, view, keys: schema.map((key) => key.AttributeName) }),
+      items.length > 0 && h(ItemList, { items, first, view, keys, table: this.editable(query.account, description) }),
       items.length === 0 && (next
         ? empty('No match in this part of the table', 'Choose Next to read on.')
         : empty(first === 1 ? 'No item matches' : 'No more items')),
@@ -159,10 +188,20 @@ class Explorer extends Component {
   render({ tables }, state) {
     const views = ['Table', 'JSON'].map((view) =>
       button(view, () => this.setState({ view }), 'plain', { 'aria-pressed': view === state.view }));
+    const { account, name, busy, progress } = state;
+    const description = describe(account, name);
+    const table = this.editable(account, description);
+    const tools = mayEdit()
+      ? [createTableButton(), table && button('Add item', () => showDialog(h(AddItem, { table })))]
+      : 'Read-only. Each read is audited, without its values.';
+    const run = (query) => this.read({ account, ...query }, []);
     return el('.stack',
-      card('PartiQL SELECT', 'Read-only. Each read is audited, without its values.', this.editor(tables, state)),
+      card('Find items with PartiQL or by key', tools, this.editor(tables, state),
+        description && h(QueryForm, { key: `${account}/${name}`, description, busy, run })),
       card('Results', el('.switch', { role: 'group', 'aria-label': 'View' }, views),
         state.error && notice('bad', visible(state.error)),
+        busy && progress
+          && el('.pager', el('span.caption', { role: 'status' }, progress), button('Stop', () => (this.stopped = true))),
         this.results(state)));
   }
 }
@@ -178,6 +217,6 @@ export function ItemsPage({ account, name }) {
     const initial = name ? { account, name } : tables[0] && { account: tables[0].account, name: tables[0].name };
     return initial
       ? h(Explorer, { tables, initial })
-      : el('.card', empty('No tables yet', 'Create one with an AWS SDK or aws dynamodb create-table.'));
+      : el('.card', empty('No tables yet', createTableButton() || 'Create one with an AWS SDK or aws dynamodb create-table.'));
   });
 }

@@ -1,5 +1,6 @@
 import { MoveTables } from './dialogs.js';
 import * as format from './format.js';
+import { createTableButton } from './item-dialogs.js';
 import { resources, showDialog } from './store.js';
 import {
   Component, badge, button, card, chip, el, empty, h, paged, problem, search, table, tableLink, withData,
@@ -74,6 +75,6 @@ export class TablesPage extends Component {
       search(filter, 'Filter by name, instance or status', (value) => this.setState({ filter: value })),
     ];
     const title = tables?.length ? format.plural(tables.length, 'table') : 'Tables';
-    return card(title, tools, withData('tables', (rows) => this.list(rows, selected)));
+    return card(title, [createTableButton(), tools], withData('tables', (rows) => this.list(rows, selected)));
   }
 }

@@ -4,6 +4,7 @@
 module io.stillpoint.backup {
   requires transitive io.stillpoint.engine;
   requires aircompressor;
+  requires com.amazon.ion;
   requires com.google.crypto.tink;
   requires de.siegmar.fastcsv;
   requires io.stillpoint.format;

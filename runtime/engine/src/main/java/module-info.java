@@ -27,36 +27,47 @@ module io.stillpoint.engine {
       io.stillpoint.backup;
   exports io.stillpoint.engine.catalog to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.catalog.index to
       io.stillpoint.migration;
   exports io.stillpoint.engine.changelog to
-      io.stillpoint.backup;
+      io.stillpoint.backup,
+      io.stillpoint.triggers;
+  exports io.stillpoint.engine.changelog.stream to
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.codec to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.dynamodb to
-      io.stillpoint.backup;
+      io.stillpoint.backup,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.dynamodb.auth to
       io.stillpoint.backup;
   exports io.stillpoint.engine.dynamodb.table to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.feature to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.item.write to
       io.stillpoint.backup,
       io.stillpoint.migration;
   exports io.stillpoint.engine.job to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.job.transfer to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.snapshot to
       io.stillpoint.backup;
   exports io.stillpoint.engine.time to
       io.stillpoint.backup,
-      io.stillpoint.migration;
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.console;
 
+import io.stillpoint.console.command.CommandNames;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import java.util.Map;
@@ -34,7 +35,10 @@ public final class GogoCommands {
       cardinality = ReferenceCardinality.MULTIPLE,
       policy = ReferencePolicy.DYNAMIC)
   void addCommand(Map<String, ?> command) {
-    String name = Shell.nameIn(command);
+    CommandNames.withAliases(Shell.nameIn(command)).forEach(this::register);
+  }
+
+  private void register(String name) {
     // Gogo requires a scope, so "help" is registered as help:help.
     String[] parts = name.split(":", 2);
     Map<String, String> properties =
@@ -52,7 +56,11 @@ public final class GogoCommands {
   }
 
   void removeCommand(Map<String, ?> command) {
-    ServiceRegistration<?> function = functions.remove(Shell.nameIn(command));
+    CommandNames.withAliases(Shell.nameIn(command)).forEach(this::unregister);
+  }
+
+  private void unregister(String name) {
+    ServiceRegistration<?> function = functions.remove(name);
     if (function != null) {
       function.unregister();
     }

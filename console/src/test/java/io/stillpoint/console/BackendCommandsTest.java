@@ -86,7 +86,8 @@ class BackendCommandsTest {
 
   @Test
   void reportsUnknownInstance() {
-    TestShell shell = shell(Map.of("describe", new AdminException("No instance 'x'.")));
+    TestShell shell =
+        shell(Map.of("describe", new AdminException("No instance 'x'."), "list", List.of()));
     assertEquals("No instance 'x'.", shell.assertFails("backend:info x").getMessage());
   }
 }

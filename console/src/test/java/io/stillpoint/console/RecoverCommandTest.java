@@ -41,10 +41,7 @@ class RecoverCommandTest {
         "Would serve 'Music' from 'pg'.\nMusic: Moved.\nSongs: Lost.\n  a remedy",
         shell.assertFails("table:recover --dry-run").output());
     assertTrue(
-        shell
-            .assertFails("table:recover --json")
-            .output()
-            .contains("\"remedies\":[\"a remedy\"]"));
+        shell.assertFails("table:recover --json").output().contains("\"remedies\":[\"a remedy\"]"));
     assertEquals(List.of("[Music, pg, false, true]", "[Music, pg, false, false]"), requests);
   }
 

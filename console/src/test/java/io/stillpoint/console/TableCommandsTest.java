@@ -137,8 +137,8 @@ class TableCommandsTest {
           throw new AdminException("No table " + arguments[0] + "/" + arguments[1]);
         };
     assertEquals(
-        "No table 1/Musik",
-        shell(Map.of("instanceOf", missing))
+        "No table 1/Musik\nDid you mean Music?",
+        shell(Map.of("instanceOf", missing, "names", List.of("Music")))
             .assertFails("table:describe Musik --account 1")
             .getMessage());
   }

@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("table:import")
 @Command(
-    header = "Creates a table from local DynamoDB JSON or CSV files.",
+    header = "Creates a table from local JSON, CSV or Ion files.",
     description =
-        "Files named *.gz or *.zst are decompressed. An invalid line fails the whole import.",
+        "Reads plain JSON, DynamoDB JSON and the output of 'aws dynamodb scan', as well as files named *.csv or *.ion. Those named *.gz or *.zst are decompressed. An invalid line fails the whole import.",
     footer = {
       "  table:import Music /tmp/music.jsonl --key Artist:S,Title:S",
       "  table:import Music /tmp/export --definition /tmp/music-table.json"
@@ -58,7 +58,9 @@ public final class TableImport extends JobCommand {
       description = "A DescribeTable response or CreateTable request with the keys and indexes.")
   @Nullable Path definition;
 
-  @Option(names = "--csv", description = "Read CSV with a header line instead of DynamoDB JSON.")
+  @Option(
+      names = "--csv",
+      description = "Read CSV with a header line, whatever the files are named.")
   boolean csv;
 
   @Option(
@@ -81,7 +83,12 @@ public final class TableImport extends JobCommand {
     return require(backupService)
         .importTable(
             new Backups.ImportRequest(
-                account.id(), table, path, tableJson, csv ? delimiter : null, instance));
+                account.id(),
+                table,
+                path,
+                tableJson,
+                csv || delimiter != ',' ? delimiter : null,
+                instance));
   }
 
   private String defineTable() {

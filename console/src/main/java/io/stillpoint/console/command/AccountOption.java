@@ -2,11 +2,17 @@ package io.stillpoint.console.command;
 
 import io.stillpoint.engine.request.Caller;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The {@code --account} option of commands that name a table. */
 public final class AccountOption {
+  /** ACCOUNT/TABLE, or a table's ARN. */
+  private static final Pattern QUALIFIED =
+      Pattern.compile("(?:arn:aws:dynamodb:[^:]*:)?(\\d{12})(?::table)?/([\\w.-]+)");
+
   @Option(
       names = "--account",
       paramLabel = "ACCOUNT",
@@ -26,5 +32,20 @@ public final class AccountOption {
   /** Returns an account ID for a table cell or a suggested command: empty for the default one. */
   public static String unlessDefault(String account) {
     return account.equals(Caller.DEFAULT_ACCOUNT) ? "" : account;
+  }
+
+  /**
+   * Returns the name in a table's argument. If that includes an account, as listings print it,
+   * selects the account.
+   */
+  String unqualify(String argument) {
+    Matcher name = QUALIFIED.matcher(argument);
+    if (!name.matches()) {
+      return argument;
+    } else if (!covers(name.group(1))) {
+      throw CommandException.usageError("A command can name only one account.");
+    }
+    id = name.group(1);
+    return name.group(2);
   }
 }

@@ -12,10 +12,13 @@ import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.triggers.admin.Triggers;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -45,6 +48,11 @@ import picocli.CommandLine.ParseResult;
     header = "Completes a command line.",
     footer = "  server:complete \"table:de\"")
 public final class Complete extends ReadOnlyCommand {
+  static final String NAME = "server:complete";
+
+  /** The labels of the arguments that people type. They paste IDs. */
+  private static final Set<String> TYPED = Set.of("TABLE", "INSTANCE", "BACKEND", "GROUP");
+
   private static final Logger LOG = LoggerFactory.getLogger(Complete.class);
 
   @Reference volatile Optional<Tables> tableService;
@@ -54,6 +62,7 @@ public final class Complete extends ReadOnlyCommand {
   @Reference volatile Optional<Jobs> jobService;
   @Reference volatile Optional<Swaps> swapService;
   @Reference volatile Optional<Snapshots> snapshotService;
+  @Reference volatile Optional<Triggers> triggerService;
   @Reference Shell shell;
 
   @Parameters(arity = "0..1", paramLabel = "LINE", description = "The text before the cursor.")
@@ -75,10 +84,11 @@ public final class Complete extends ReadOnlyCommand {
     if (words.length == 1) {
       return shell.visibleCommandNames();
     }
-    if (!shell.commandNames().contains(words[0])) {
+    if (!shell.hasCommand(words[0])) {
       return List.of();
     }
-    return shell.withParser(words[0], parser -> argumentCandidates(parser, words, prefix));
+    return shell.withParser(
+        CommandNames.resolve(words[0]), parser -> argumentCandidates(parser, words, prefix));
   }
 
   private List<String> argumentCandidates(CommandLine parser, String[] words, String prefix) {
@@ -105,6 +115,20 @@ public final class Complete extends ReadOnlyCommand {
     return candidates;
   }
 
+  /** Returns a new line for each argument that is nearly the name of something. */
+  String suggestCorrections(ParseResult parsed) {
+    StringBuilder lines = new StringBuilder();
+    for (ArgSpec argument : new LinkedHashSet<>(parsed.matchedArgs())) {
+      if (TYPED.contains(argument.paramLabel())) {
+        List<String> known = values(argument);
+        argument
+            .originalStringValues()
+            .forEach(typed -> lines.append(CommandNames.suggest(typed, known)));
+      }
+    }
+    return lines.toString();
+  }
+
   /** Returns the possible values of an argument; empty if it is free-form or the lookup fails. */
   private List<String> values(ArgSpec argument) {
     try {
@@ -120,6 +144,8 @@ public final class Complete extends ReadOnlyCommand {
                 .filter(job -> !job.finished())
                 .map(JobSummary::id)
                 .toList();
+        case "TRIGGER" ->
+            require(triggerService).list().stream().map(Triggers.Summary::id).toList();
         case "GROUP" -> require(swapService).groups();
         case "ID" ->
             require(snapshotService).list().stream()

@@ -30,7 +30,7 @@ public final class ForeignCommandAuditor implements CommandSessionListener {
   private void record(CharSequence line, Result result) {
     String[] words = line.toString().strip().split("\\s+", 2);
     String name = words[0].replaceAll("['\"]", "");
-    if (name.matches("\\w+:\\w+") && !shell.commandNames().contains(name)) {
+    if (name.matches("\\w+:\\w+") && !shell.hasCommand(name)) {
       AuditLog.record(Shell.invoker().actor(), name, words.length > 1 ? words[1] : "", result, "");
     }
   }

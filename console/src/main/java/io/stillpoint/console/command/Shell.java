@@ -2,7 +2,6 @@ package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Permission;
-import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Lookups;
@@ -89,10 +88,11 @@ public final class Shell {
 
   /** Runs a command like {@link #execute}, if the invoker may. */
   public String executeAs(Invoker invoker, String name, String... arguments) {
-    return withParser(name, parser -> parseAndExecute(invoker, parser, arguments));
+    return withParser(
+        CommandNames.resolve(name), parser -> parseAndExecute(invoker, parser, arguments));
   }
 
-  private static String parseAndExecute(Invoker invoker, CommandLine parser, String... arguments) {
+  private String parseAndExecute(Invoker invoker, CommandLine parser, String... arguments) {
     try {
       rejectFlagValues(parser, arguments);
       parser.registerConverter(Path.class, invoker::resolve);
@@ -101,6 +101,7 @@ public final class Shell {
       }
       ShellCommand command = parser.getCommand();
       command.invoker = invoker;
+      unqualifyTables(parser);
       String line = String.join(" ", arguments);
       Optional<String> denial = invoker.denial(neededPermissions(command, parser.getParseResult()));
       if (denial.isPresent()) {
@@ -108,11 +109,26 @@ public final class Shell {
             invoker.actor(), parser.getCommandName(), line, AuditEvent.Result.DENIED, denial.get());
         throw CommandException.failed(denial.get());
       }
-      return executeAndAudit(invoker.actor(), command, parser.getCommandName(), line);
+      return command.isReadOnly()
+          ? command.execute()
+          : AuditLog.run(invoker.actor(), parser.getCommandName(), line, command::execute);
+    } catch (AdminException e) {
+      throw CommandException.failed(Failures.message(e) + suggestArguments(parser));
     } catch (ParameterException e) {
       CommandLine.Help help = parser.getHelp();
       throw CommandException.usageError(
-          e.getMessage() + "\n" + help.fullSynopsis().stripTrailing());
+          e.getMessage() + suggestOption(e) + "\n" + help.fullSynopsis().stripTrailing());
+    }
+  }
+
+  private static void unqualifyTables(CommandLine parser) {
+    if (parser.getMixins().get("account") instanceof AccountOption account) {
+      for (CommandLine.Model.ArgSpec argument : parser.getParseResult().matchedArgs()) {
+        if (argument.paramLabel().equals("TABLE")) {
+          List<String> names = argument.stringValues().stream().map(account::unqualify).toList();
+          argument.setValue(argument.isMultiValue() ? names : names.get(names.size() - 1));
+        }
+      }
     }
   }
 
@@ -138,15 +154,33 @@ public final class Shell {
     }
   }
 
-  private static String executeAndAudit(
-      Actor actor, ShellCommand command, String name, String arguments) {
-    try {
-      return command.isReadOnly()
-          ? command.execute()
-          : AuditLog.run(actor, name, arguments, command::execute);
-    } catch (AdminException e) {
-      throw CommandException.failed(Failures.message(e));
-    }
+  /** Returns whether a name is that of a command, or an alias. */
+  public boolean hasCommand(String name) {
+    return commandNames().contains(CommandNames.resolve(name));
+  }
+
+  /**
+   * Returns a new line with the commands that are spelled like an unknown one, or an empty string.
+   */
+  public String suggestCommand(String name) {
+    return CommandNames.suggest(name, commandNames());
+  }
+
+  private static String suggestOption(ParameterException error) {
+    return error instanceof CommandLine.UnmatchedArgumentException unmatched
+            && unmatched.isUnknownOption()
+        ? CommandNames.suggest(
+            unmatched.getUnmatched().get(0).split("=", 2)[0],
+            List.copyOf(error.getCommandLine().getCommandSpec().optionsMap().keySet()))
+        : "";
+  }
+
+  private String suggestArguments(CommandLine parser) {
+    return commands.containsKey(Complete.NAME)
+        ? withCommand(
+            Complete.NAME,
+            complete -> ((Complete) complete).suggestCorrections(parser.getParseResult()))
+        : "";
   }
 
   /** Returns the names of the commands that help and completion offer. */
@@ -170,7 +204,7 @@ public final class Shell {
     ShellCommand command = instances == null ? null : instances.getService();
     if (instances == null || command == null) {
       throw CommandException.failed(
-          "Unknown command: " + name + ". Run 'help' to list the commands.");
+          "Unknown command: " + name + ". Run 'help' to list the commands." + suggestCommand(name));
     }
     try {
       return action.apply(command);

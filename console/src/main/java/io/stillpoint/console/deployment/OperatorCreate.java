@@ -50,6 +50,11 @@ public final class OperatorCreate extends ShellCommand {
   boolean readItems;
 
   @Option(
+      names = "--edit-items",
+      description = "May also create tables and edit items in the web console.")
+  boolean editItems;
+
+  @Option(
       names = "--install-code",
       description = "May change plugins, which can do all that the server can.")
   boolean installCode;
@@ -67,8 +72,9 @@ public final class OperatorCreate extends ShellCommand {
           case "administrator" -> Set.of(Permission.VIEW, Permission.ADMINISTER);
           default -> throw usageError("--role must be viewer or administrator.");
         });
-    if (installCode && !permissions.contains(Permission.ADMINISTER)) {
-      throw usageError("--install-code needs --role administrator.");
+    if ((installCode || editItems) && !permissions.contains(Permission.ADMINISTER)) {
+      throw usageError(
+          (installCode ? "--install-code" : "--edit-items") + " needs --role administrator.");
     }
     return output.render(
         new Created(name, require(operatorService).create(name, permissions)),
@@ -80,7 +86,10 @@ public final class OperatorCreate extends ShellCommand {
   @Override
   protected Set<Permission> requiredGrants() {
     Set<Permission> grants = new HashSet<>();
-    if (readItems) {
+    if (editItems) {
+      grants.add(Permission.EDIT_ITEMS);
+    }
+    if (readItems || editItems) {
       grants.add(Permission.READ_ITEMS);
     }
     if (installCode) {

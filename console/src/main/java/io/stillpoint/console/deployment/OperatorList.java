@@ -36,13 +36,15 @@ public final class OperatorList extends ReadOnlyCommand {
   }
 
   private static String format(List<Operators.Operator> operators) {
-    TextTable table = new TextTable("NAME", "ROLE", "READS ITEMS", "INSTALLS CODE", "CREATED");
+    TextTable table =
+        new TextTable("NAME", "ROLE", "READS ITEMS", "EDITS ITEMS", "INSTALLS CODE", "CREATED");
     for (Operators.Operator each : operators) {
       Set<Permission> may = each.permissions();
       table.row(
           each.name(),
           may.contains(Permission.ADMINISTER) ? "administrator" : "viewer",
           Formats.yesNo(may.contains(Permission.READ_ITEMS)),
+          Formats.yesNo(may.contains(Permission.EDIT_ITEMS)),
           Formats.yesNo(may.contains(Permission.INSTALL_CODE)),
           Formats.time(each.created()));
     }

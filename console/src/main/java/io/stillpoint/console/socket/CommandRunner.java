@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.UnaryOperator;
 import org.apache.felix.gogo.runtime.CommandNotFoundException;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
@@ -28,7 +29,15 @@ final class CommandRunner implements AutoCloseable {
   private final PrintStream out;
   private final PrintStream err;
 
-  CommandRunner(CommandProcessor processor, OutputStream out, OutputStream err) {
+  /** Gives the text that follows an unknown command's name. */
+  private final UnaryOperator<String> suggestions;
+
+  CommandRunner(
+      CommandProcessor processor,
+      UnaryOperator<String> suggestions,
+      OutputStream out,
+      OutputStream err) {
+    this.suggestions = suggestions;
     this.out = new PrintStream(out, true, StandardCharsets.UTF_8);
     this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
     session = processor.createSession(InputStream.nullInputStream(), this.out, this.err);
@@ -80,6 +89,7 @@ final class CommandRunner implements AutoCloseable {
         err.println(
             "Unknown command: "
                 + line.strip()
+                + suggestions.apply(line.strip().split("\\s", 2)[0])
                 + "\nRun 'help' to list the commands ('bin/stillpoint exec help' outside the shell).");
         return NOT_FOUND;
       }

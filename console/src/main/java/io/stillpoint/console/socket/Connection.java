@@ -32,6 +32,7 @@ final class Connection implements Runnable {
   private final SocketChannel channel;
   private final FrameWriter frames;
   private final CommandProcessor processor;
+  private final Shell shell;
   private final Consumer<Connection> onClose;
 
   private volatile @Nullable Thread worker;
@@ -41,7 +42,12 @@ final class Connection implements Runnable {
    *
    * @param onClose called once when the connection has ended
    */
-  Connection(SocketChannel channel, CommandProcessor processor, Consumer<Connection> onClose) {
+  Connection(
+      SocketChannel channel,
+      CommandProcessor processor,
+      Shell shell,
+      Consumer<Connection> onClose) {
+    this.shell = shell;
     this.channel = channel;
     this.frames = new FrameWriter(channel);
     this.processor = processor;
@@ -50,7 +56,8 @@ final class Connection implements Runnable {
 
   @Override
   public void run() {
-    try (CommandRunner runner = new CommandRunner(processor, frames.output(), frames.error())) {
+    try (CommandRunner runner =
+        new CommandRunner(processor, shell::suggestCommand, frames.output(), frames.error())) {
       FrameReader reader = new FrameReader(channel);
       for (byte[] line = reader.readCommand(); line != null; line = reader.readCommand()) {
         start(runner, new String(line, StandardCharsets.UTF_8));

@@ -2,6 +2,7 @@ package io.stillpoint.console.socket;
 
 import io.stillpoint.console.GogoCommands;
 import io.stillpoint.console.command.CommandEnabler;
+import io.stillpoint.console.command.Shell;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Threads;
@@ -49,6 +50,7 @@ public final class ShellSocket {
 
   private final CommandProcessor processor;
   private final CommandEnabler commands;
+  private final Shell shell;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionIds = new AtomicInteger();
   private @Nullable SocketLocation location;
@@ -62,7 +64,9 @@ public final class ShellSocket {
   public ShellSocket(
       BundleContext context,
       @Reference CommandProcessor processor,
-      @Reference CommandEnabler commands) {
+      @Reference CommandEnabler commands,
+      @Reference Shell shell) {
+    this.shell = shell;
     this.commands = commands;
     this.processor = processor;
     String runDirectory = context.getProperty(RUN_DIRECTORY_PROPERTY);
@@ -124,7 +128,7 @@ public final class ShellSocket {
     }
 
     commands.enableAll();
-    Connection connection = new Connection(channel, processor, connections::remove);
+    Connection connection = new Connection(channel, processor, shell, connections::remove);
     connections.add(connection);
     Threads.start("stillpoint-shell-" + connectionIds.incrementAndGet(), connection);
   }

@@ -21,8 +21,14 @@ import org.slf4j.LoggerFactory;
 final class AccessPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(AccessPolicy.class);
 
-  /** A session from console:token may do all but name the server's files and secrets. */
+  /**
+   * A session from console:token may do all but edit items, and name the server's files and
+   * secrets.
+   */
   private static final Set<Permission> SESSION_PERMISSIONS =
+      Set.copyOf(EnumSet.complementOf(EnumSet.of(Permission.SERVER_SHELL, Permission.EDIT_ITEMS)));
+
+  private static final Set<Permission> DEVELOPER_PERMISSIONS =
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Permission.SERVER_SHELL)));
 
   private final AdminSettings settings;
@@ -90,11 +96,20 @@ final class AccessPolicy {
     return invoker(exchange).map(invoker -> invoker.actor().user());
   }
 
+  boolean mayEdit(WebExchange exchange) {
+    return settings.itemExplorer()
+        && invoker(exchange).filter(invoker -> invoker.may(Permission.EDIT_ITEMS)).isPresent();
+  }
+
   private Optional<Invoker> invoker(WebExchange exchange) {
     String token = exchange.bearerToken();
     return sessions
         .userOf(token)
-        .map(user -> Invoker.remote(actor(user, exchange), SESSION_PERMISSIONS))
+        .map(
+            user ->
+                Invoker.remote(
+                    actor(user, exchange),
+                    sessions.isForDevelopment() ? DEVELOPER_PERMISSIONS : SESSION_PERMISSIONS))
         .or(
             () ->
                 remote

@@ -36,8 +36,11 @@ public final class ActionApi {
   /** Performs the action that the path of a POST request names, and sets the response. */
   void perform(Invoker operator, WebExchange exchange, AdminSettings settings) throws IOException {
     String path = exchange.path();
-    AccessPolicy.require(
-        operator, path.equals("/api/items") ? Permission.READ_ITEMS : Permission.ADMINISTER);
+    if (path.startsWith(ItemRequest.PATH)) {
+      new ItemRequest(operator, exchange, settings).run(require(itemService));
+      return;
+    }
+    AccessPolicy.require(operator, Permission.ADMINISTER);
     if (path.startsWith(SWAPS)) {
       SwapRequest request = new SwapRequest(exchange.readJson(), operator.actor());
       String action = path.substring(SWAPS.length());
@@ -57,8 +60,7 @@ public final class ActionApi {
           Map.of(
               "output",
               changeInstance(operator, path.substring(INSTANCES.length()), exchange.readJson())));
-    } else if (path.equals("/api/items")) {
-      exchange.sendJsonText(200, selectItems(operator, exchange.readJson(), settings));
+
     } else if (path.equals("/api/poller/wake")) {
       exchange.sendJson(200, Map.of("output", shell.executeAs(operator, "poller:wake")));
     } else {
@@ -81,25 +83,5 @@ public final class ActionApi {
     arguments.addAll(List.of("--", body.path("name").asText()));
     body.path("settings").forEach(assignment -> arguments.add(assignment.asText()));
     return shell.executeAs(operator, "instance:" + action, arguments.toArray(String[]::new));
-  }
-
-  private String selectItems(Invoker operator, JsonNode body, AdminSettings settings) {
-    if (!settings.itemExplorer()) {
-      throw new HttpException(
-          403, "The item explorer is off. See itemExplorer in etc/" + AdminSettings.PID + ".cfg.");
-    }
-    String account = body.path("account").asText();
-    if (!account.matches("\\d{12}")) {
-      throw new HttpException(400, "An account ID has 12 digits.");
-    }
-    return require(itemService)
-        .select(
-            new Items.Query(
-                operator.actor().user(),
-                operator.actor().address(),
-                account,
-                body.path("statement").asText(),
-                body.path("limit").asInt(),
-                body.path("nextToken").textValue()));
   }
 }

@@ -3,12 +3,14 @@ package io.stillpoint.console.web;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.Development;
 import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,7 +60,12 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       @Reference ActionApi actions,
       @Reference ShellApi remote) {
     this.context = context;
-    routers = settings -> new Router(monitoring, statusApi, actions, remote, settings, sessions);
+    Optional.ofNullable(context.getProperty(Development.SIGN_IN_TOKEN))
+        .ifPresent(sessions::openForDevelopment);
+    String dataFolder = Objects.toString(context.getProperty("stillpoint.data"), "");
+    routers =
+        settings ->
+            new Router(monitoring, statusApi, actions, remote, settings, sessions, dataFolder);
     status = new ConfigurationStatus(context, AdminSettings.PID);
     configure(configuration);
     HealthCheck check = this::checkHealth;

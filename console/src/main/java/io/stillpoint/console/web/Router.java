@@ -29,8 +29,19 @@ final class Router implements AdminServer.Handler {
   private final AdminSettings settings;
   private final Sessions sessions;
   private final AccessPolicy access;
+  private final String dataFolder;
 
-  record Viewer(Optional<String> user, boolean mayRead, boolean itemExplorer) {}
+  /**
+   * What the pages may show and offer.
+   *
+   * @param dataFolder for the command that signs in; empty unless the viewer may read
+   */
+  record Viewer(
+      Optional<String> user,
+      boolean mayRead,
+      boolean itemExplorer,
+      boolean mayEdit,
+      String dataFolder) {}
 
   record HealthReport(Status status, List<CheckResult> checks) {
     enum Status {
@@ -45,7 +56,9 @@ final class Router implements AdminServer.Handler {
       ActionApi actions,
       ShellApi remote,
       AdminSettings settings,
-      Sessions sessions) {
+      Sessions sessions,
+      String dataFolder) {
+    this.dataFolder = dataFolder;
     this.monitoring = monitoring;
     this.status = status;
     this.actions = actions;
@@ -142,7 +155,12 @@ final class Router implements AdminServer.Handler {
     if (path.equals("/api/session")) {
       exchange.sendJson(
           200,
-          new Viewer(access.user(exchange), access.mayRead(exchange), settings.itemExplorer()));
+          new Viewer(
+              access.user(exchange),
+              access.mayRead(exchange),
+              settings.itemExplorer(),
+              access.mayEdit(exchange),
+              access.mayRead(exchange) ? dataFolder : ""));
     } else if (path.startsWith(API)) {
       access.requireReader(exchange);
       exchange.sendJson(

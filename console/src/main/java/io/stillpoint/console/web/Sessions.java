@@ -22,10 +22,16 @@ final class Sessions {
   static final Duration TOKEN_LIFETIME = Duration.ofMinutes(5);
   static final Duration SESSION_LIFETIME = Duration.ofHours(8);
   private static final int SECRET_BYTES = 24;
+  private static final String DEVELOPER = "developer";
 
   private final InstantSource clock;
   private final Map<String, Holder> tokens = new HashMap<>();
   private final Map<String, Holder> sessions = new HashMap<>();
+
+  /** The digest of the token in the link of {@code --dev}, which works any number of times. */
+  private Optional<String> link = Optional.empty();
+
+  private volatile boolean forDevelopment;
 
   private record Holder(String user, Instant expiry) {}
 
@@ -41,8 +47,21 @@ final class Sessions {
     return issue(tokens, user, TOKEN_LIFETIME);
   }
 
+  /** Makes these the sessions of a development server, which has printed a link with a token. */
+  synchronized void openForDevelopment(String token) {
+    forDevelopment = true;
+    link = Optional.of(digest(token));
+  }
+
+  boolean isForDevelopment() {
+    return forDevelopment;
+  }
+
   /** Uses up a token. Returns empty if it is unknown, used or expired. */
   synchronized Optional<Session> signIn(String token) {
+    if (link.equals(Optional.of(digest(token)))) {
+      return Optional.of(new Session(DEVELOPER, issue(sessions, DEVELOPER, SESSION_LIFETIME)));
+    }
     return Optional.ofNullable(unexpired(tokens).remove(digest(token)))
         .map(
             holder -> new Session(holder.user(), issue(sessions, holder.user(), SESSION_LIFETIME)));
@@ -60,6 +79,7 @@ final class Sessions {
   /** Invalidates all tokens and sessions, and returns the number of sessions. */
   synchronized int revokeAll() {
     int count = unexpired(sessions).size();
+    link = Optional.empty();
     tokens.clear();
     sessions.clear();
     return count;

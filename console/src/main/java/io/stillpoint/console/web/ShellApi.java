@@ -97,7 +97,7 @@ public final class ShellApi {
                   upload.isEmpty()
                       ? command.apply(operator)
                       : plugins.consume(operator, upload, settings.forRequest(exchange), command));
-      frames.writeExit(shell.commandNames().contains(words[0]) ? status : NOT_FOUND);
+      frames.writeExit(shell.hasCommand(words[0]) ? status : NOT_FOUND);
     } finally {
       commands.release();
     }

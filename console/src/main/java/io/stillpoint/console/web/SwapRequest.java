@@ -50,9 +50,7 @@ final class SwapRequest {
           audit("swap:start", destination + " --dry-run", () -> dryRun(swaps, backends));
       case "start" ->
           audit(
-              "swap:start",
-              destination,
-              () -> swaps.begin(account, tables, target, allowVolatile));
+              "swap:start", destination, () -> swaps.begin(account, tables, target, allowVolatile));
       case "abort" -> audit("swap:abort", "", () -> swaps.abort(account, tables));
       case "back" -> audit("swap:back", "", () -> swaps.back(account, tables));
       case "finish" -> audit("swap:finish", "", () -> swaps.finish(account, tables));

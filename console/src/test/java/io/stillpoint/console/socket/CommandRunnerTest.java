@@ -51,7 +51,7 @@ class CommandRunnerTest {
     processor.addCommand("t", commands, "say");
     processor.addCommand("t", commands, "fail");
     processor.addCommand("help", commands, "help");
-    runner = new CommandRunner(processor, out, err);
+    runner = new CommandRunner(processor, name -> "", out, err);
   }
 
   @AfterEach

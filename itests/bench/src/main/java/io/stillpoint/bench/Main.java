@@ -47,6 +47,8 @@ public final class Main implements Callable<Integer> {
     benchmarks.put("lease", LeaseBenchmark::run);
     benchmarks.put("start", StartupBenchmark::runServer);
     benchmarks.put("junit", ExtensionBenchmark::run);
+    benchmarks.put("trigger", report -> new TriggerBenchmark(report).runBusy());
+    benchmarks.put("postgres-trigger-idle", report -> new TriggerBenchmark(report).runIdle());
     benchmarks.put("shell", StartupBenchmark::runShell);
     benchmarks.put("console", report -> new ConsoleBenchmark(report).run());
     benchmarks.put("workloads", report -> new WorkloadBenchmark(workloadOptions, report).run());

@@ -60,9 +60,14 @@ public record BackupContext(
 
   /** Finds a table, unless it is being deleted or another table has taken its name. */
   Optional<LocatedTable> locate(TableDefinition table) {
+    return locateUnlessDropped(table).filter(LocatedTable::isLive);
+  }
+
+  /** Like {@link #locate}, but also finds a sealed table. */
+  Optional<LocatedTable> locateUnlessDropped(TableDefinition table) {
     return host.registration(table.account(), table.name(), TableData.defaultDeadline())
         .filter(row -> row.table().equals(table.id()))
         .flatMap(host::locate)
-        .filter(LocatedTable::isLive);
+        .filter(copy -> copy.isLive() || copy.isSealed());
   }
 }

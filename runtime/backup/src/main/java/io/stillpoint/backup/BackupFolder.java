@@ -110,6 +110,7 @@ final class BackupFolder {
         store,
         folder,
         manifest,
+        job.outputFormat(),
         job.get(BackupJob.Parameter.BUCKET),
         job.get(BackupJob.Parameter.PREFIX),
         context.now());

@@ -12,6 +12,7 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.FileFormat;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -75,7 +76,10 @@ public record BackupJob(
     FOLDER,
     /** The time and archive of a point-in-time restore or export. */
     SOURCE,
-    /** The time, in ISO 8601 format, of the data that an export takes from its SOURCE. */
+    /**
+     * The time, in ISO 8601 format, of the data that an export takes from an archive. It has no
+     * SOURCE if the archive had not reached that time.
+     */
     TIME,
     /**
      * The table document whose settings a recovered or imported table gets when it becomes ACTIVE.
@@ -87,7 +91,7 @@ public record BackupJob(
     PREFIX,
     /** The local file or directory of an import. */
     PATH,
-    /** The encoded format of an import. */
+    /** The encoded format of an import, or the name of an export's. */
     FORMAT,
     /** The limit in items per second, if it differs from the configured one. */
     RATE,
@@ -142,6 +146,12 @@ public record BackupJob(
   /** Returns a parameter that this kind of job always has. */
   public String require(Parameter name) {
     return Objects.requireNonNull(get(name), name::name);
+  }
+
+  /** Returns the format of the files that a backup or export writes. */
+  public FileFormat outputFormat() {
+    return FileFormat.valueOf(
+        parameters.getOrDefault(Parameter.FORMAT, FileFormat.DYNAMODB_JSON.name()));
   }
 
   public Instant requested() {

@@ -2,8 +2,11 @@ package io.stillpoint.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.continuous.ContinuousBackups;
+import io.stillpoint.backup.continuous.RecoveryWindow;
+import io.stillpoint.backup.continuous.TableArchives;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.BackupReader;
 import io.stillpoint.backup.files.ImportReader;
@@ -12,10 +15,13 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.backup.store.DirectoryStore;
+import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.protocol.model.ImportFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Opens the item source that a job's parameters describe. Thread-safe. */
 final class ItemSources {
@@ -35,6 +41,34 @@ final class ItemSources {
       return openBackup(context.store(job), job.requireFolder());
     }
     return archives.open(job.require(Parameter.SOURCE));
+  }
+
+  /**
+   * Opens the archive for an export of an earlier time. Returns empty while it has not reached that
+   * time.
+   */
+  Optional<ItemSource> openForExport(BackupJob job) {
+    if (job.get(Parameter.SOURCE) != null) {
+      return Optional.of(open(job));
+    }
+    Instant time = Instant.parse(job.require(Parameter.TIME));
+    TableId id = job.table().id();
+    // Read first: a table's archive is complete before the table is gone.
+    boolean growing =
+        context
+            .locateUnlessDropped(job.table())
+            .filter(table -> ChangeLogSettings.of(table.definition()).hasRecovery())
+            .isPresent();
+    TableArchives known = archives.archives(job.table());
+    Optional<RecoveryWindow> window = known.ofTable(id, time);
+    boolean passed =
+        known.windows().stream()
+            .anyMatch(each -> each.table().id().equals(id) && each.earliest().isAfter(time));
+    if (window.isEmpty() && (passed || !growing)) {
+      throw new BackupException(
+          "The archive of table '" + job.table().name() + "' has ended before " + time + ".");
+    }
+    return window.map(found -> archives.open(found.source(time)));
   }
 
   /** Opens a backup. A system backup has no data files: its marker names a time in an archive. */

@@ -124,11 +124,15 @@ public final class JobRecords {
   }
 
   /**
-   * Returns whether a backup or export that a user requested still needs a table. Scheduled backups
-   * do not count.
+   * Returns whether a backup that a user requested still needs a table. Scheduled backups do not
+   * count.
    */
-  public boolean isBeingRead(TableId table) {
-    return isRunning(table, Set.of(BackupJob.Kind.BACKUP, BackupJob.Kind.EXPORT));
+  public boolean isBeingBackedUp(TableId table) {
+    return isRunning(table, Set.of(BackupJob.Kind.BACKUP));
+  }
+
+  public boolean isBeingExported(TableId table) {
+    return isRunning(table, Set.of(BackupJob.Kind.EXPORT));
   }
 
   /** Returns whether a restore or import is filling a table. */

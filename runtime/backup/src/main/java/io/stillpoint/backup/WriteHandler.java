@@ -3,6 +3,7 @@ package io.stillpoint.backup;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.SnapshotExpiredException;
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupJob.Parameter;
@@ -32,10 +33,12 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableLineage;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.StoredItem;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,6 +128,22 @@ final class WriteHandler extends BackupJobHandler {
 
   @Override
   Step advance() {
+    try {
+      return write();
+    } catch (StorageException | ServiceException e) {
+      if (job().kind() == BackupJob.Kind.EXPORT
+          && context
+              .locateUnlessDropped(job().table())
+              .filter(LocatedTable::isSealed)
+              .isPresent()) {
+        throw new TransientException(
+            "The table is being deleted, and the export will read its last state.", e);
+      }
+      throw e;
+    }
+  }
+
+  private Step write() {
     if (writer == null) {
       Optional<Manifest> committed = folder.findCommitted();
       if (committed.isPresent()) {
@@ -133,15 +152,21 @@ final class WriteHandler extends BackupJobHandler {
       writer = prepareWriter();
     }
     if (input == null && loggedCopy == null) {
+      if (archive == null && job().get(Parameter.TIME) != null) {
+        archive = sources.openForExport(job()).orElse(null);
+        if (archive == null) {
+          return waitFor("Waiting for the archive to reach the time of the export.");
+        }
+        closeInput = archive::close;
+      }
       if (!claim.tryAcquireHeapShare()) {
         return waitForTurn(claim.waitReason());
       }
-      boolean fromArchive = job().get(Parameter.SOURCE) != null;
-      if (fromArchive && !prepareArchive()) {
+      if (archive != null && !archive.prepare(Deadline.after(STEP_DURATION))) {
         return repeatedWork();
       }
       try {
-        estimatedItems = fromArchive ? openArchive() : openTable(writer);
+        estimatedItems = archive != null ? openArchive(archive) : openTable(writer);
       } catch (LimitExceededException e) {
         claim.close();
         return waitFor("Waiting for a snapshot permit: " + e.getMessage());
@@ -237,18 +262,25 @@ final class WriteHandler extends BackupJobHandler {
         store,
         job().requireFolder(),
         attempt,
+        job().outputFormat(),
         context.stores().settings().gzipLevel(),
         compressors);
   }
 
   /** Opens the table by the best method that is left, and returns its estimated item count. */
   private long openTable(DataFileWriter writer) {
-    if (status().logCheckpoint() != null) {
+    TableDefinition table = job().table();
+    LocatedTable located =
+        context
+            .locateUnlessDropped(table)
+            .filter(copy -> copy.isLive() || job().kind() == BackupJob.Kind.EXPORT)
+            .orElseThrow(this::tableDeleted);
+    if (located.isSealed()) {
+      return openSealed(located);
+    } else if (status().logCheckpoint() != null) {
       openLoggedCopy(writer);
       return status().activity().total();
     }
-    TableDefinition table = job().table();
-    LocatedTable located = context.locate(table).orElseThrow(this::tableDeleted);
 
     boolean canUseLog = LogPins.canPin(located.definition());
     boolean hasLostSnapshot =
@@ -277,6 +309,26 @@ final class WriteHandler extends BackupJobHandler {
         located.instance(),
         predecessors);
     return context.host().estimateItems(located);
+  }
+
+  /**
+   * Opens a table whose deletion waits for this export. It has no writers, so its pages are of one
+   * instant.
+   */
+  private long openSealed(LocatedTable sealed) {
+    TableData data = context.host().data(sealed);
+    input = new SealedItems(data)::next;
+    yieldTo(sealed.instance());
+    definition = forManifest(job().table());
+    origin =
+        new Origin(
+            context.host().backendOf(sealed.instance()),
+            Consistency.SNAPSHOT,
+            /* marker= */ "",
+            /* keyOrdered= */ false,
+            context.now(),
+            /* position= */ null);
+    return status().activity().total();
   }
 
   /** Lists what must be older than the backup's instant. Returns null for an export. */
@@ -362,18 +414,8 @@ final class WriteHandler extends BackupJobHandler {
         "Table '" + job().table().name() + "' was deleted before it could be read.");
   }
 
-  /** Does one step of the work that precedes reading the archive. Returns true once it is done. */
-  private boolean prepareArchive() {
-    if (archive == null) {
-      archive = sources.open(job());
-      closeInput = archive::close;
-    }
-    return archive.prepare(Deadline.after(STEP_DURATION));
-  }
-
   /** Opens the prepared archive and returns its estimated item count. */
-  private long openArchive() {
-    ItemSource source = Objects.requireNonNull(archive);
+  private long openArchive(ItemSource source) {
     SourceCursor cursor = new SourceCursor(source, SourceCursor.Checkpoint.START);
     closeInput = cursor::close;
     input = cursor::next;

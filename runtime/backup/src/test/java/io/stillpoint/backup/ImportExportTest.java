@@ -24,6 +24,7 @@ import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -122,7 +123,7 @@ class ImportExportTest extends BackupFixture {
     assertContains("[{'g':{'S':'é'},'k':{'N':'5'}}]", scan("Two"));
     String token = member(server.client.ok("ListImports", "{'PageSize':1}"), "NextToken");
     assertContains(
-        "table/Two",
+        "table/One",
         member(server.client.ok("ListImports", "{'NextToken':'" + token + "'}"), "TableArn"));
   }
 
@@ -254,7 +255,7 @@ class ImportExportTest extends BackupFixture {
 
   private long countItems(String name) {
     BackupStore store = server.context.stores().bucket(ACCOUNT, "files");
-    ImportFormat format = new ImportFormat(false, null, ',', List.of());
+    ImportFormat format = new ImportFormat(FileFormat.DYNAMODB_JSON, null, ',', List.of());
     TableDefinition table = TableDocument.decode(server.stored("Copy").document());
     try (ItemSource.Items items =
         new ImportReader(store, store.list(name), false, format, table, true).open(0)) {
@@ -423,5 +424,79 @@ class ImportExportTest extends BackupFixture {
                     + "'}"));
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("DEV-1")
+  @ValueSource(
+      strings = {
+        "{'Items':[0.12345678901234567890123456789012345678,'}]'],'k':1}\n{'k':2,'n':null}",
+        "[\n {'k':1,\n 'Items':[0.12345678901234567890123456789012345678,'}]']},\n {'k':{'N':'2'},'n':{'NULL':true}}\n]",
+        "{'Count':1,'Items':[{'k':{'N':'1'},'Items':{'L':[{'N':'0.12345678901234567890123456789012345678'},{'S':'}]'}]}}],'NextToken':'t'}\n{'Items':[]}\n{'Items':[{'k':{'N':'2'},'n':{'NULL':true}}],'ConsumedCapacity':null}"
+      })
+  void importsPlainJsonAndScans(String text) throws IOException {
+    server.expect(
+        importInShell("Copy", write("a.json", text), "{" + BackupServer.SCHEMA + "}"), "COMPLETED");
+    assertContains(
+        "[{'Items':{'L':[{'N':'0.12345678901234567890123456789012345678'},{'S':'}]'}]},'k':{'N':'1'}},{'k':{'N':'2'},'n':{'NULL':true}}]",
+        scan("Copy"));
+  }
+
+  @Test
+  @Tag("DEV-1")
+  void namesLineOfBadJson() throws IOException {
+    for (String rest :
+        List.of("", ",]", ",{'k':2", "{'k':2}]", ",{'k':'text'}]", ",{'k':2,'k':3}]", "]x")) {
+      assertFails(write("bad.json", "[{\n'k':1}\n" + rest), "bad.json, line 3: ");
+    }
+  }
+
+  @Test
+  void reportsSizeOfFiles() throws IOException {
+    long size = Files.size(write("a", LINE.repeat(7)));
+    assertContains("'ProcessedSizeBytes':" + size + ",", runImport("Copy", "a", JSON));
+  }
+
+  @Test
+  void importsAndExportsIon() throws IOException {
+    String ion = "'InputFormat':'ION'";
+    write(
+        "a",
+        "$ion_1_0 {Item:{k:1.,b:{{AAE=}},l:[true,null,{x:12d-3}],ns:$dynamodb_NS::[1,2.5],ss:$dynamodb_SS::['é']}}");
+    runImport("Music", "a", ion);
+    assertContains(
+        "{'b':{'B':'AAE='},'k':{'N':'1'},'l':{'L':[{'BOOL':true},{'NULL':true},{'M':{'x':{'N':'0.012'}}}]},'ns':{'NS':['1','2.5']},'ss':{'SS':['é']}}",
+        scan("Music"));
+    assertContains(
+        "'ExportFormat':'ION'",
+        server.client.ok(
+            "ExportTableToPointInTime", EXPORT.replace("}", ",'ExportFormat':'ION'}")));
+    server.awaitIdle();
+    runImport("Copy", "out/", ion + ",'InputCompressionType':'GZIP'");
+    assertEquals(scan("Music"), scan("Copy"));
+    assertSkips(write("bad", "{Item:{k:1,v:[private]}}\n{Item:{k:2}}"), ion, "bad, line 1: ", 1);
+    assertSkips(write("bad", "{Item:{k:1}}\n{Item:{k:1private"), ion, "bad, line 2: ", 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void finishesExportOfDeletedTable(boolean losesSnapshot) {
+    server.createTable("Music", 300, 10);
+    String items = scan("Music");
+    AtomicBoolean deleted = new AtomicBoolean();
+    server.onStep =
+        step -> {
+          if (step == BackupStep.SNAPSHOT_OPENED && !deleted.getAndSet(true)) {
+            server.client.ok("DeleteTable", "{'TableName':'Music'}");
+            if (losesSnapshot) {
+              throw new TransientException("interrupted");
+            }
+          }
+        };
+    server.client.ok("ExportTableToPointInTime", EXPORT);
+    server.awaitIdle();
+    server.awaitAbsent("Music");
+    runImport("Copy", "out/", JSON);
+    assertEquals(items, scan("Copy"));
   }
 }

@@ -42,6 +42,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -351,7 +352,9 @@ class VectorIndexTest extends VerifyFixture {
     int undisturbed = pages.get();
     String tag =
         "{'ResourceArn':'arn:aws:dynamodb:us-east-1:000000000000:table/Far','Tags':[{'Key':'a','Value':'b'}]}";
-    assertEquals(expected, scores(beforePage(5, pages, keys, () -> client.ok("TagResource", tag))));
+    assertEquals(
+        expected,
+        scores(beforePage(5, pages, keys, () -> assertEquals("", client.ok("TagResource", tag)))));
     assertTrue(
         pages.get() < undisturbed + 3, "the search continues: " + pages + " of " + undisturbed);
     beforePage(
@@ -464,5 +467,34 @@ class VectorIndexTest extends VerifyFixture {
     write(1, vector("1 0") + ",'t':{'N':'" + (System.currentTimeMillis() / 1000 - 1) + "'}");
     server.engine.clock.advanceUntil(
         "the item expires", () -> scores(search("cos", "5 0", "")).equals("2=1.0 3=2.0"));
+  }
+
+  @Test
+  void rejectsFiltersAndProjectionsThatAmazonRejects() {
+    client.ok("CreateTable", table("Texts", DEFINITIONS.replace("'N'", "'S'"), INDEXES));
+    server.engine.awaitStatus("Texts", "ACTIVE");
+    Map.of(
+            "f < :g",
+            "Invalid comparator",
+            "f BETWEEN :g AND :g",
+            "Invalid comparator",
+            "f IN (:g, f)",
+            "IN")
+        .forEach(
+            (filter, message) ->
+                assertRejected(
+                    message,
+                    "SearchVectors",
+                    search("euc", "1 2", IN_A.replace("g = :g", "g = :g AND " + filter))
+                        .replace("Far", "Texts")));
+    String twenty = IntStream.range(0, 20).mapToObj("'a%d'"::formatted).toList().toString();
+    assertRejected(
+        "at most 19",
+        "CreateTable",
+        table(
+            "New",
+            "",
+            index("one", "COSINE", "ALL", "")
+                .replace("'ALL'", "'INCLUDE','NonKeyAttributes':" + twenty)));
   }
 }

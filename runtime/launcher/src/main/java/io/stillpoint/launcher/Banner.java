@@ -22,7 +22,8 @@ final class Banner {
     String data = " --data " + quoted(folder.root().toString());
     String note =
         folder.isTemporary() ? " (temporary; in-memory tables are lost when the server stops)" : "";
-    boolean signed = Files.isDirectory(folder.root().resolve("keys"));
+    // The file exists once the server has seen an access key.
+    boolean signed = Files.exists(folder.root().resolve("keys/revoked"));
     return String.join(
         "\n",
         title() + " serves DynamoDB requests.",
@@ -46,6 +47,22 @@ final class Banner {
             + " --region us-east-1 --endpoint-url "
             + address,
         "");
+  }
+
+  /**
+   * Returns the sign-in link of {@code --dev}. A browser does not send its fragment to any server.
+   */
+  static String forDevelopment(String console, String token, DataFolder folder) {
+    return """
+        Browse and edit the items:
+
+          %s/#sign-in=%s
+
+        Before commands such as dev:reset and trigger:create:
+
+          export STILLPOINT_DATA=%s
+        """
+        .formatted(console, token, quoted(folder.root().toString()));
   }
 
   /** Returns the warning for {@code --no-auth}. */

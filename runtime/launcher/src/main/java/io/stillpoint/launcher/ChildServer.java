@@ -3,16 +3,48 @@ package io.stillpoint.launcher;
 import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.launcher.framework.Readiness;
+import io.stillpoint.launcher.framework.SeedClient;
+import io.stillpoint.launcher.framework.StartupProgress;
+import io.stillpoint.support.config.ServerKeys;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
 
 /**
- * Runs an in-memory server for the JUnit extension, with the working directory as its temporary
+ * Runs a development server for the JUnit extension, with the working directory as its temporary
  * data folder. It stops when its standard input ends, so it does not outlive a killed parent.
+ *
+ * <p>Each line of that input is a request, and gets a line of output that begins with {@value
+ * #DONE}. A failure ends the process.
+ *
+ * <ul>
+ *   <li>{@code open}, optionally with the URI of a seed folder, prepares a test. The answer has the
+ *       endpoint.
+ *   <li>{@code reset} removes what a test has left. The next test gets another port, so that no
+ *       client of this one reaches it.
+ * </ul>
  */
 final class ChildServer {
-  private ChildServer() {}
+  private static final String DONE = "done:";
+
+  private final BundleContext context;
+  private final SeedClient seeds;
+  private String address;
+
+  private ChildServer(String address, BundleContext context) {
+    this.address = address;
+    this.context = context;
+    seeds = new SeedClient(context);
+  }
 
   public static void main(String[] args) throws IOException {
     Path folder = Path.of("").toAbsolutePath();
@@ -22,21 +54,52 @@ final class ChildServer {
     }
     LibraryPreloader.start();
     try {
-      Invocation invocation = Invocation.parse("--in-memory", "--instant-tables", "--port=0");
-      new Server(invocation, LauncherOptions.DEFAULT_PROGRAM)
-          .run(DataFolder.temporary(folder), address -> exitAtEndOfInput());
+      new Server(Invocation.parse("--dev", "--port=0"), LauncherOptions.DEFAULT_PROGRAM)
+          .run(
+              DataFolder.temporary(folder),
+              (address, context) -> new ChildServer(address, context).serve());
     } catch (LaunchException e) {
       System.err.println(e.getMessage());
       System.exit(e.status().code());
     }
   }
 
-  private static void exitAtEndOfInput() {
+  private void serve() {
+    BufferedReader input =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      // The parent is gone in this case too.
+      for (String line = input.readLine(); line != null; line = input.readLine()) {
+        String[] words = line.split(" ", 2);
+        if (words[0].equals("reset")) {
+          reset();
+        } else if (words.length > 1) {
+          seeds.load(Path.of(URI.create(words[1])));
+        }
+        System.out.println(DONE + address);
+      }
+    } catch (IOException | LaunchException | BundleException | InterruptedException e) {
+      System.err.println(e.getMessage());
     }
     System.exit(ExitStatus.OK.code());
+  }
+
+  private void reset() throws BundleException, LaunchException, InterruptedException {
+    Bundle http =
+        Stream.of(context.getBundles())
+            .filter(bundle -> "io.stillpoint.http".equals(bundle.getSymbolicName()))
+            .findAny()
+            .orElseThrow();
+    http.stop(Bundle.STOP_TRANSIENT);
+    if (seeds.hasLastingState()) {
+      // The parent starts another server.
+      System.exit(ExitStatus.OK.code());
+    }
+    seeds.reset();
+    http.start(Bundle.START_TRANSIENT);
+    address =
+        Readiness.await(
+            context,
+            ServerKeys.HOME.defaultValue(),
+            new StartupProgress(Optional.empty(), System.err::println));
   }
 }

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class EnvironmentOptions {
   private static final List<String> START_OPTIONS =
-      List.of("port", "host", "admin-port", "admin-host", "log-format", "start-timeout");
+      List.of("port", "host", "admin-port", "admin-host", "log-format", "start-timeout", "seed");
 
   private EnvironmentOptions() {}
 

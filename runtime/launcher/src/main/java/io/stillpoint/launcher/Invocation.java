@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
  * @param inMemory whether to use a temporary folder and keep tables in memory
  * @param instantTables whether table operations respond only once their effect is complete
  * @param noAuth whether to serve unsigned requests on any address
+ * @param dev whether this is a development server, which is also in memory and has instant tables
+ * @param seed the folder of the tables to load at the start
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
@@ -29,6 +31,8 @@ record Invocation(
     boolean inMemory,
     boolean instantTables,
     boolean noAuth,
+    boolean dev,
+    Optional<Path> seed,
     OptionalInt port,
     Optional<String> host,
     Optional<Duration> startTimeout,
@@ -78,6 +82,8 @@ record Invocation(
         false,
         false,
         false,
+        false,
+        Optional.empty(),
         OptionalInt.empty(),
         Optional.empty(),
         Optional.empty(),

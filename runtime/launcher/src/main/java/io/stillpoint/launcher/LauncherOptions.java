@@ -5,6 +5,8 @@ import static io.stillpoint.launcher.error.LaunchException.usage;
 import io.stillpoint.launcher.Invocation.Verb;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.SuppliedKey;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
     header = "Stillpoint, a DynamoDB-compatible table server.",
     synopsisHeading = "%nUsage:%n",
     customSynopsis = {
-      "  bin/stillpoint [start] [--data DIR | --in-memory] [OPTION...]",
+      "  bin/stillpoint [start] [--data DIR | --in-memory | --dev] [OPTION...]",
       "  bin/stillpoint stop   [--data DIR]",
       "  bin/stillpoint shell  [--data DIR]",
       "  bin/stillpoint exec COMMAND  [--data DIR]",
@@ -42,6 +44,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  bin/stillpoint --port 8001",
+      "  bin/stillpoint --dev --seed examples/cities/seed",
       "  bin/stillpoint exec help    (lists the commands of a running server)",
       "  bin/stillpoint table:describe Music --json"
     },
@@ -59,6 +62,17 @@ final class LauncherOptions {
 
   @Option(names = "--in-memory", description = "Keep tables in memory; they are lost on exit.")
   boolean inMemory;
+
+  @Option(
+      names = "--dev",
+      description = "For development: in memory, with instant tables and item editing.")
+  boolean dev;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "DIR",
+      description = "First create the missing tables of this folder, with their items.")
+  @Nullable Path seed;
 
   @Option(
       names = "--instant-tables",
@@ -122,16 +136,18 @@ final class LauncherOptions {
       new CommandLine(options)
           .setExpandAtFiles(false)
           .setOverwrittenOptionsAllowed(true)
-          .parseArgs(args);
+          .parseArgs(DynamoDbLocalFlags.translate(args));
     } catch (ParameterException e) {
       throw usage(e.getMessage() + ".");
     }
     return new Invocation(
         options.validatedVerb(),
         Optional.ofNullable(options.data),
-        options.inMemory,
-        options.instantTables,
+        options.inMemory || options.dev,
+        options.instantTables || options.dev,
         options.noAuth,
+        options.dev,
+        Optional.ofNullable(options.seed),
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
         Optional.ofNullable(options.startTimeout)
@@ -159,6 +175,7 @@ final class LauncherOptions {
     if (!name.equals("start") && (instantTables || noAuth)) {
       throw usage((noAuth ? "--no-auth" : "--instant-tables") + " applies only to start.");
     }
+    checkDevelopment(name.equals("start"));
     if (startTimeout != null && (!name.equals("start") || startTimeout < 0)) {
       throw usage("--start-timeout applies only to start, and takes a number of seconds.");
     }
@@ -186,6 +203,19 @@ final class LauncherOptions {
     }
     monitoring().validate(verb == Verb.START);
     return verb;
+  }
+
+  private void checkDevelopment(boolean starting) throws LaunchException {
+    if (!starting && (dev || seed != null)) {
+      throw usage("--dev and --seed apply only to start.");
+    } else if (dev && data != null) {
+      throw usage(
+          "--dev keeps tables in memory, and never opens a data folder or its access keys. To keep tables, use --data with --instant-tables.");
+    } else if (dev && SuppliedKey.isPresent()) {
+      throw usage("--dev is refused, because the environment supplies an access key.");
+    } else if (seed != null && !Files.isDirectory(seed)) {
+      throw usage("--seed takes a folder, and '" + seed + "' is none.");
+    }
   }
 
   /** Returns the help text, using the name by which the program was invoked. */

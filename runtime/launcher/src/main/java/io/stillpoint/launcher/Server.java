@@ -11,10 +11,15 @@ import io.stillpoint.launcher.framework.ServerFramework;
 import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
+import io.stillpoint.support.config.Development;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.osgi.framework.BundleContext;
 
 /**
  * Runs a server in the foreground: locks the data folder, starts the OSGi framework, waits for
@@ -28,11 +33,16 @@ final class Server {
 
   private final Invocation invocation;
   private final String program;
+
+  /** The token of the link that {@code --dev} prints. */
+  private final Optional<String> signInToken;
+
   private final Terminal terminal = new Terminal(System.out, System.err);
 
   Server(Invocation invocation, String program) {
     this.invocation = invocation;
     this.program = program;
+    signInToken = invocation.dev() ? Optional.of(UUID.randomUUID().toString()) : Optional.empty();
   }
 
   /**
@@ -46,11 +56,11 @@ final class Server {
   int run(Consumer<String> onReady) throws LaunchException {
     return run(
         invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder()),
-        onReady);
+        (address, context) -> onReady.accept(address));
   }
 
-  /** Runs on an open folder, and closes it. */
-  int run(DataFolder folder, Consumer<String> onReady) throws LaunchException {
+  /** Runs on an open folder, and closes it. The callback also gets the system bundle's context. */
+  int run(DataFolder folder, BiConsumer<String, BundleContext> onReady) throws LaunchException {
     ServerLog log = ServerLog.start(folder.log(), terminal, invocation.monitoring().logsJson());
     ShutdownHook onSignal = null;
     try {
@@ -66,11 +76,15 @@ final class Server {
         terminal.info(
             Banner.text(
                 address, Readiness.adminAddress(framework.context()), folder, log.file(), program));
+        Optional<String> console = Readiness.adminAddress(framework.context());
+        if (signInToken.isPresent() && console.isPresent()) {
+          terminal.info(Banner.forDevelopment(console.get(), signInToken.get(), folder));
+        }
         if (invocation.noAuth()) {
           terminal.info(Banner.withoutAuthentication(address));
         }
         log.openTerminal();
-        onReady.accept(address);
+        onReady.accept(address, framework.context());
       } catch (LaunchException | RuntimeException e) {
         // Startup failures are expected if server:stop arrives during startup.
         if (!framework.isStopping()) {
@@ -120,6 +134,11 @@ final class Server {
     invocation.monitoring().addTo(settings);
     settings.put("stillpoint.instantTables", Boolean.toString(invocation.instantTables()));
     settings.put(Readiness.NO_AUTH, Boolean.toString(invocation.noAuth()));
+    settings.put(Development.ENABLED, Boolean.toString(invocation.dev()));
+    signInToken.ifPresent(token -> settings.put(Development.SIGN_IN_TOKEN, token));
+    invocation
+        .seed()
+        .ifPresent(seed -> settings.put(Development.SEED, seed.toAbsolutePath().toString()));
     return settings;
   }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,33 +20,30 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
  * Runs the embedded distribution in a temporary folder. A process keeps the server's libraries,
  * threads and system properties out of the tests' JVM.
  */
-@SuppressWarnings("deprecation") // JUnit closes an AutoCloseable only since 5.13.
-final class ServerProcess implements AutoCloseable, Store.CloseableResource {
+final class ServerProcess implements AutoCloseable {
   /** Allows for many parallel starts on a slow machine. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final long POLL_MILLIS = 5;
-  private static final Pattern ENDPOINT = Pattern.compile("  endpoint  (\\S+)\\n");
+  private static final Pattern ANSWER = Pattern.compile("done:(\\S+)\\n");
 
   private final Path folder;
   private final Process process;
-  private final URI endpoint;
+
   private boolean closed;
 
-  private ServerProcess(Path folder, Process process, URI endpoint) {
+  private ServerProcess(Path folder, Process process) {
     this.folder = folder;
     this.process = process;
-    this.endpoint = endpoint;
   }
 
   /**
-   * Starts a server and waits until it serves.
+   * Starts a server, without waiting for it.
    *
    * @throws IllegalStateException if it cannot, after cleaning up
    */
@@ -59,23 +57,47 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
       folder = Files.createTempDirectory("stillpoint-junit-").toAbsolutePath();
       unpack(folder);
       process = launch(folder);
-      return new ServerProcess(folder, process, awaitEndpoint(process));
-    } catch (IOException | InterruptedException e) {
+      return new ServerProcess(folder, process);
+    } catch (IOException e) {
       var failure = new IllegalStateException("Cannot start Stillpoint: " + e, e);
       try {
         cleanUp(folder, process);
       } catch (IOException cleanup) {
         failure.addSuppressed(cleanup);
       }
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+
       throw failure;
     }
   }
 
-  URI endpoint() {
-    return endpoint;
+  /** Waits until the server serves, and has loaded a seed. Returns its endpoint. */
+  URI open(Optional<Path> seed) throws IOException, InterruptedException {
+    send("open" + seed.map(path -> " " + path.toUri()).orElse(""));
+    return awaitAnswer();
+  }
+
+  /**
+   * Removes what a test has left, and prints the server's warnings. Returns false if the server
+   * cannot be used again.
+   */
+  boolean reset() {
+    try {
+      System.err.print(available(process.getErrorStream()));
+      send("reset");
+      awaitAnswer();
+      return true;
+    } catch (IOException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** The launcher's {@code ChildServer} defines the requests. */
+  private void send(String request) throws IOException {
+    process.getOutputStream().write((request + "\n").getBytes(UTF_8));
+    process.getOutputStream().flush();
   }
 
   private static Process launch(Path folder) throws IOException {
@@ -116,19 +138,18 @@ final class ServerProcess implements AutoCloseable, Store.CloseableResource {
   }
 
   /** Polls, because a blocking read could be neither interrupted nor limited. */
-  private static URI awaitEndpoint(Process process) throws IOException, InterruptedException {
+  private URI awaitAnswer() throws IOException, InterruptedException {
     long start = System.nanoTime();
     StringBuilder output = new StringBuilder();
     while (true) {
       boolean exited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-      Matcher banner = ENDPOINT.matcher(output.append(available(process.getInputStream())));
-      if (banner.find()) {
-        return URI.create(banner.group(1));
+      Matcher answer = ANSWER.matcher(output.append(available(process.getInputStream())));
+      if (answer.find()) {
+        return URI.create(answer.group(1));
       }
       if (exited || System.nanoTime() - start > TIMEOUT.toNanos()) {
-        String what = exited ? "exited with status " + process.exitValue() : "is still not ready";
-        throw new IOException(
-            "the server " + what + ". Its output: " + output + available(process.getErrorStream()));
+        String what = exited ? "has exited" : "is still not ready";
+        throw new IOException("the server " + what + ": " + available(process.getErrorStream()));
       }
     }
   }

@@ -22,11 +22,17 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * is shared by all subclasses, until the last test has run. Tests may run in parallel.
  *
  * <p>The server accepts any credentials and region, and a table is active when CreateTable returns.
- * It is a child process, which the extension ends and whose files it deletes. If it cannot start,
- * the test fails with its output.
+ * It is a child process, which the extension resets for the next test, and ends after the last. If
+ * it cannot start, the test fails with its output.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.PARAMETER})
 @ExtendWith(StillpointExtension.class)
-public @interface Stillpoint {}
+public @interface Stillpoint {
+  /**
+   * A folder of tables and items to load first, as for the server's {@code --seed}, relative to the
+   * tests' working directory. Empty for none.
+   */
+  String seed() default "";
+}

@@ -4,7 +4,9 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ModifierSupport;
 
-/** Implements {@link Stillpoint}. JUnit closes each server with the context that stores it. */
+/** Implements {@link Stillpoint}. JUnit closes each lease with the context that stores it. */
 final class StillpointExtension
     implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
   private static final Namespace SERVERS = Namespace.create(StillpointExtension.class);
@@ -55,7 +57,11 @@ final class StillpointExtension
       throw new ExtensionConfigurationException(
           "@Stillpoint does not apply to a constructor's parameter. Annotate a field instead.");
     }
-    return endpoint(parameter.getParameter().getType(), context, context.getUniqueId());
+    return endpoint(
+        parameter.findAnnotation(Stillpoint.class).orElseThrow(),
+        parameter.getParameter().getType(),
+        context,
+        context.getUniqueId());
   }
 
   private static void inject(Field field, @Nullable Object test, ExtensionContext context)
@@ -66,20 +72,29 @@ final class StillpointExtension
     Object owner =
         context.getParent().isEmpty() ? field.getDeclaringClass() : context.getUniqueId();
     field.setAccessible(true);
-    field.set(test, endpoint(field.getType(), context, owner));
+    field.set(
+        test, endpoint(field.getAnnotation(Stillpoint.class), field.getType(), context, owner));
   }
 
-  /** Starts the owner's server if needed. A fixed key would find that of an enclosing context. */
-  private static Object endpoint(Class<?> type, ExtensionContext context, Object owner) {
+  /** Leases the owner's server if needed. A fixed key would find that of an enclosing context. */
+  private static Object endpoint(
+      Stillpoint annotation, Class<?> type, ExtensionContext context, Object owner) {
     if (type != URI.class && type != String.class) {
       throw new ExtensionConfigurationException(
           "@Stillpoint supplies a URI or a String, not a " + type.getName() + ".");
     }
+    Optional<Path> seed =
+        Optional.of(annotation.seed()).filter(folder -> !folder.isEmpty()).map(Path::of);
+    ServerPool pool =
+        context
+            .getRoot()
+            .getStore(SERVERS)
+            .getOrComputeIfAbsent(ServerPool.class, unused -> new ServerPool(), ServerPool.class);
     URI endpoint =
         context
             .getStore(SERVERS)
-            .getOrComputeIfAbsent(owner, unused -> ServerProcess.start(), ServerProcess.class)
-            .endpoint();
+            .getOrComputeIfAbsent(owner, unused -> pool.lease(), ServerPool.Lease.class)
+            .endpoint(seed);
     return type == URI.class ? endpoint : endpoint.toString();
   }
 }

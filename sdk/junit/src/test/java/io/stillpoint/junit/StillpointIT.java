@@ -14,7 +14,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
@@ -98,6 +100,40 @@ class StillpointIT {
 
   static class Second extends Base {}
 
+  /** Each run leaves what the next must not find. Only the backup costs a new server. */
+  static class Consecutive {
+    private static final Set<URI> endpoints = new HashSet<>();
+
+    @RepeatedTest(3)
+    void findsOnlyTheSeed(@Stillpoint(seed = "../../examples/cities/seed") URI endpoint)
+        throws IOException {
+      assertTrue(call(endpoint, "ListTables", "{}").endsWith("[\"Cities\"]}"));
+      assertFalse(
+          (call(endpoint, "ListStreams", "{}") + call(endpoint, "ListBackups", "{}"))
+              .contains("Music"));
+      assertTrue(
+          call(endpoint, "Scan", "{'TableName':'Cities','Select':'COUNT'}").contains(":3740"));
+      call(
+          endpoint,
+          "PutItem",
+          "{'TableName':'Cities','Item':{'country':{'S':'a'},'place':{'S':'b'}}}");
+      call(
+          endpoint,
+          "CreateTable",
+          TABLE.replace("'Music',", "'Music','DeletionProtectionEnabled':true,"));
+      call(
+          endpoint,
+          "TransactWriteItems",
+          "{'ClientRequestToken':'t','TransactItems':[{'Put':{'TableName':'Music','Item':{'k':{'S':'"
+              + endpoint
+              + "'}}}}]}");
+      assertTrue(call(endpoint, "Scan", "{'TableName':'Music'}").contains(endpoint.toString()));
+      if (endpoints.add(endpoint) && endpoints.size() == 2) {
+        call(endpoint, "CreateBackup", "{'TableName':'Music','BackupName':'first'}");
+      }
+    }
+  }
+
   static class WrongType {
     @Test
     void fails(@Stillpoint int port) {}
@@ -105,8 +141,8 @@ class StillpointIT {
 
   /** Starts a server and dies without cleaning up. */
   static class Crash {
-    public static void main(String[] args) throws IOException {
-      call(ServerProcess.start().endpoint(), "ListTables", "{}");
+    public static void main(String[] args) throws Exception {
+      call(ServerProcess.start().open(Optional.empty()), "ListTables", "{}");
       System.out.print(folders.iterator().next());
       System.out.flush();
       Runtime.getRuntime().halt(0);
@@ -123,6 +159,11 @@ class StillpointIT {
   void sharesServerWithinClassAndAmongSubclasses() {
     assertCleanRun(2, Shared.class);
     assertCleanRun(1, First.class, Second.class);
+  }
+
+  @Test
+  void reusesServerWithoutItsState() {
+    assertCleanRun(2, Consecutive.class);
   }
 
   @Test
@@ -190,8 +231,12 @@ class StillpointIT {
         .forEach(child -> folders.add(folderOf(child)));
     try (Socket socket = new Socket(endpoint.getHost(), endpoint.getPort())) {
       String request =
-          "POST / HTTP/1.0\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Target: DynamoDB_20120810.%s\r\nContent-Length: %d\r\n\r\n%s"
-              .formatted(operation, body.length(), body.replace('\'', '"'));
+          "POST / HTTP/1.0\r\nContent-Type: application/x-amz-json-1.0\r\nX-Amz-Target: DynamoDB%s_20120810.%s\r\nContent-Length: %d\r\n\r\n%s"
+              .formatted(
+                  operation.equals("ListStreams") ? "Streams" : "",
+                  operation,
+                  body.length(),
+                  body.replace('\'', '"'));
       socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
       String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertTrue(response.matches("(?s)HTTP/1.. 200.*"), response);

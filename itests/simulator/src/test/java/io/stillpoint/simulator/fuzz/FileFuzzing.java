@@ -12,6 +12,7 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.ByteArrayInputStream;
@@ -82,9 +83,12 @@ final class FileFuzzing {
   /** Tries the input as JSON with each compression, as CSV, and as the manifests of an export. */
   static void importFile(Bytes input) {
     for (ImportFormat.Compression compression : ImportFormat.Compression.values()) {
-      importAs(input, new ImportFormat(false, compression, ',', List.of()), false);
+      importAs(
+          input, new ImportFormat(FileFormat.DYNAMODB_JSON, compression, ',', List.of()), false);
     }
-    importAs(input, new ImportFormat(true, ImportFormat.Compression.NONE, ',', List.of()), false);
+    for (FileFormat type : List.of(FileFormat.CSV, FileFormat.ION)) {
+      importAs(input, new ImportFormat(type, ImportFormat.Compression.NONE, ',', List.of()), false);
+    }
     importAs(input, ImportFormat.EXPORT, true);
   }
 

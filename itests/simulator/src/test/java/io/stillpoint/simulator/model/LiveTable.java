@@ -44,6 +44,10 @@ public final class LiveTable implements Table {
   public Optional<StreamConsumer> consumer = Optional.empty();
 
   public Optional<PagedRead> slowScan = Optional.empty();
+  public Optional<Trigger> trigger = Optional.empty();
+
+  /** An acknowledged trigger, whose function must get every change from a time on. */
+  public record Trigger(String id, String url, Duration since) {}
 
   /** The expiring items that it must keep until a time, by their IDs. */
   public final Map<Long, Duration> unexpired = new HashMap<>();

@@ -62,6 +62,12 @@ public enum Action implements StepKind {
   MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
   RESTART(Actor.OPERATOR, 1, on -> on.servers().restart()),
   ROLL_OUT(Actor.OPERATOR, 2, on -> on.servers().rollOut()),
+  CREATE_TRIGGER(
+      Actor.OPERATOR,
+      3,
+      on ->
+          on.withTable(
+              table -> table.has(Setting.STREAM), new TriggerCommands(on, on.target)::replace)),
   CREATE_KEY(Actor.OPERATOR, 1, on -> on.servers().createKey()),
   REVOKE_KEY(
       Actor.OPERATOR,
@@ -69,6 +75,10 @@ public enum Action implements StepKind {
       on -> on.pick(on.target.model.activeKeys).ifPresent(on.servers()::revokeKey)),
 
   WAIT(Actor.SIMULATOR, 10, on -> on.sleep(Duration.ofMillis(on.random().nextInt(8_000)))),
+  STOP_FUNCTIONS(
+      Actor.SIMULATOR,
+      1,
+      on -> on.target.deployment.functions().stopFor(Duration.ofSeconds(on.random().nextInt(40)))),
   DUMP(Actor.SIMULATOR, 3, on -> on.faults.dumpAll()),
   SETTLE(Actor.SIMULATOR, 2, Simulation::settle),
   LEAP(Actor.SIMULATOR, 1, Simulation::leap);

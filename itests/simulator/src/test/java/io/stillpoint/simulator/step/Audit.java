@@ -176,6 +176,8 @@ record Audit(Simulation simulation, Site site) {
     }
     if (table.has(Setting.STREAM)) {
       new Streams(simulation, site).consume(table).require();
+      table.trigger.ifPresent(
+          trigger -> new TriggerCommands(simulation, site).audit(table, trigger));
     }
   }
 }

@@ -226,6 +226,8 @@ final class DamageRecovery {
               .require()
               .findPath("LatestStreamArn")
               .asText();
+      recovered.trigger =
+          table.trigger.map(old -> new LiveTable.Trigger(old.id(), old.url(), simulation.now()));
       recovered.consumer =
           table
               .consumer

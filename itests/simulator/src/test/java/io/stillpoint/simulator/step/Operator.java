@@ -23,6 +23,7 @@ import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.world.Instance;
 import io.stillpoint.simulator.world.Server;
+import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,6 +111,7 @@ final class Operator {
       site.deployment.servers().forEach(this::checkHealth);
       list(Recovery.class, Recovery::disagreements).forEach(this::resolve);
       list(Migrations.class, Migrations::list).forEach(this::checkMigration);
+      list(Triggers.class, Triggers::list).forEach(new TriggerCommands(simulation, site)::attend);
       checkWork();
       if (damage.isPresent()) {
         list(TableVerifier.class, TableVerifier::list).stream()

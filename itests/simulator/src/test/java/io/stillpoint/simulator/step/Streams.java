@@ -91,12 +91,17 @@ record Streams(Simulation simulation, Site site) {
 
   private static void receive(StreamConsumer consumer, String shard, JsonNode record) {
     consumer.checkpoints().put(shard, record.get("SequenceNumber").asText());
-    if (!Schema.isExpiring(record.get("Keys"))) {
-      consumer.receive(
-          new TableVersions.ItemChange(
-              Schema.keyOf(record.get("Keys")),
-              Schema.valueOf(record.path("OldImage")),
-              Schema.valueOf(record.path("NewImage"))));
-    }
+    changeOf(record).ifPresent(consumer::receive);
+  }
+
+  /** Returns empty for an expiring item, whose versions the model does not follow. */
+  static Optional<TableVersions.ItemChange> changeOf(JsonNode record) {
+    return Schema.isExpiring(record.get("Keys"))
+        ? Optional.empty()
+        : Optional.of(
+            new TableVersions.ItemChange(
+                Schema.keyOf(record.get("Keys")),
+                Schema.valueOf(record.path("OldImage")),
+                Schema.valueOf(record.path("NewImage"))));
   }
 }

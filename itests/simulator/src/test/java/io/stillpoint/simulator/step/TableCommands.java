@@ -104,6 +104,7 @@ record TableCommands(Simulation simulation, Site site) {
     reply.ifSucceeded(description -> table.settings.put(setting, on));
     if (setting == Setting.STREAM) {
       table.consumer = Optional.empty();
+      table.trigger = Optional.empty();
     } else if (setting == Setting.TTL) {
       table.unexpired.clear();
       table.ttlWasTurnedOff |= !on && reply.succeeded();

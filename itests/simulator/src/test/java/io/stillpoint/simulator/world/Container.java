@@ -31,7 +31,7 @@ public final class Container {
    * Starts all components.
    *
    * @param configurations by PID
-   * @param outsideServices what other bundles would register
+   * @param outsideServices what other bundles would register, and stand-ins for components
    */
   public Container(
       Path dataFolder,
@@ -118,6 +118,9 @@ public final class Container {
   private Object argument(ComponentDescription component, Class<?> type) {
     if (type == BundleContext.class) {
       return proxy(BundleContext.class, this::answerForFramework);
+    }
+    if (outsideServices.containsKey(type)) {
+      return outsideServices.get(type);
     }
     return type == Map.class ? configurations.get(component.configurationPid()) : get(type);
   }

@@ -16,6 +16,7 @@ public final class Deployment {
   private final ObjectStore store;
   private final Map<String, String> settings;
   private final Deployment migrationSource;
+  private final FunctionHost functions = new FunctionHost();
   private final Map<Instance, Database> databases = new EnumMap<>(Instance.class);
   private final List<Server> servers = new ArrayList<>();
 
@@ -59,6 +60,10 @@ public final class Deployment {
 
   public ObjectStore store() {
     return store;
+  }
+
+  public FunctionHost functions() {
+    return functions;
   }
 
   public Network network() {

@@ -18,6 +18,7 @@ import io.stillpoint.migration.client.DynamoDbTransport;
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.kernel.SimulatedProcess;
 import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.triggers.FunctionTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -101,6 +102,8 @@ public final class Server {
                 s3,
                 DynamoDbTransport.class,
                 deployment.transport(),
+                FunctionTransport.class,
+                deployment.functions(),
                 Servers.HealthSource.class,
                 console,
                 DeploymentTarget.class,

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /**
  * Runs {@code bin/stillpoint} as a child process that keeps its port across restarts. The script
@@ -36,7 +37,11 @@ public final class ServerProcess implements AutoCloseable {
   /** Prefix of the last line of a thread dump. */
   private static final String DUMP_END_PREFIX = "JNI global refs";
 
-  private final Path data;
+  private Path data;
+
+  /** If not empty, these take the place of {@code --data}. */
+  private List<String> options = List.of();
+
   private final int port;
   private final List<String> prefix;
   private final Map<String, String> environment;
@@ -109,7 +114,8 @@ public final class ServerProcess implements AutoCloseable {
    */
   void start() throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(script());
+    command.addAll(options.isEmpty() ? script() : script().subList(0, 1));
+    command.addAll(options);
     command.addAll(List.of("--port", Integer.toString(port)));
     ProcessBuilder builder = builder(command);
     builder
@@ -236,5 +242,25 @@ public final class ServerProcess implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().orTimeout(STOP_SECONDS, TimeUnit.SECONDS).join();
+  }
+
+  /** Starts a server with options of its own, which choose its data folder. */
+  public static ServerProcess startWith(String... options) throws Exception {
+    ServerProcess server = new ServerProcess(Path.of(""), freePort(), List.of(), Map.of());
+    server.options = List.of(options);
+    server.start();
+    server.data = Path.of(server.awaitOutput("  data +(\\S+)"));
+    return server;
+  }
+
+  /** Waits until the output matches a regular expression, and returns its first group. */
+  public String awaitOutput(String regex) throws Exception {
+    Pattern pattern = Pattern.compile(regex);
+    Workloads.await(regex, () -> pattern.matcher(output()).find());
+    return pattern.matcher(output()).results().findFirst().orElseThrow().group(1);
+  }
+
+  public Path data() {
+    return data;
   }
 }

@@ -99,6 +99,12 @@ class StreamKillIT {
     client.putItem(p -> p.tableName(TABLE).item(Map.of("pk", AttributeValue.fromS("later"))));
     Files.move(folder.resolve("unmounted"), folder.resolve("store"));
     Waits.untilRestorable(client, TABLE, Instant.now());
+    assertEquals(items + 1, export(client, time));
+    // The archive has not reached this time.
+    assertEquals(items + 2, export(client, Instant.now().plusSeconds(2)));
+  }
+
+  private static long export(DynamoDbClient client, Instant time) throws Exception {
     String table = client.describeTable(d -> d.tableName(TABLE)).table().tableArn();
     String export =
         client
@@ -109,8 +115,7 @@ class StreamKillIT {
         "the export has ended",
         () ->
             client.describeExport(d -> d.exportArn(export)).exportDescription().endTime() != null);
-    assertEquals(
-        items + 1, client.describeExport(d -> d.exportArn(export)).exportDescription().itemCount());
+    return client.describeExport(d -> d.exportArn(export)).exportDescription().itemCount();
   }
 
   private static Set<Map<String, AttributeValue>> restore(

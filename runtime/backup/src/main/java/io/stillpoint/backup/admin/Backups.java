@@ -26,7 +26,7 @@ public interface Backups {
    * @param path the absolute path of a file or directory on the server
    * @param definition the JSON of a CreateTable request or a DescribeTable response; its table name
    *     is ignored
-   * @param csvDelimiter null for DynamoDB JSON
+   * @param csvDelimiter null to choose each file's format by its name
    * @param instance null for the configured placement
    */
   record ImportRequest(

@@ -7,6 +7,7 @@ import io.stillpoint.format.item.BytesBuilder;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
+import io.stillpoint.protocol.model.FileFormat;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ public final class AmazonManifests {
       BackupStore store,
       String folder,
       Manifest manifest,
+      FileFormat format,
       @Nullable String bucket,
       @Nullable String prefix,
       Instant now) {
@@ -85,7 +87,7 @@ public final class AmazonManifests {
             .member("manifestFilesS3Key", folder + FILES)
             .member("billedSizeBytes", info.bytes())
             .member("itemCount", info.items())
-            .member("outputFormat", "DYNAMODB_JSON")
+            .member("outputFormat", format.name())
             .member("exportType", "FULL_EXPORT")
             .endObject()
             .toBytes());

@@ -3,6 +3,7 @@ package io.stillpoint.backup.files;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.format.item.BytesBuilder;
+import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -41,6 +42,7 @@ public final class DataFileWriter {
   private final BackupStore store;
   private final String folder;
   private final String name;
+  private final boolean ion;
   private final int level;
   private final Executor compressors;
   private final List<Manifest.DataFile> files = new ArrayList<>();
@@ -53,13 +55,19 @@ public final class DataFileWriter {
   private int uncompressedBytes;
 
   /**
-   * Creates a writer for the files {@code FOLDER/data/NAME-N.json.gz}.
+   * Creates a writer for the files {@code FOLDER/data/NAME-N.json.gz}, or {@code .ion.gz}.
    *
    * @param level the gzip level, from 0 to 9
    * @param compressors must run every task that it accepts
    */
   public DataFileWriter(
-      BackupStore store, String folder, String name, int level, Executor compressors) {
+      BackupStore store,
+      String folder,
+      String name,
+      FileFormat format,
+      int level,
+      Executor compressors) {
+    ion = format == FileFormat.ION;
     this.store = store;
     this.folder = folder;
     this.name = name;
@@ -69,7 +77,11 @@ public final class DataFileWriter {
 
   /** Appends an item. May block on the store. */
   public void add(StoredItem item) {
-    lines.append(LINE_PREFIX).append(item.json()).append('}').append('\n');
+    if (ion) {
+      lines.append(IonItems.toLine(item.attributes()));
+    } else {
+      lines.append(LINE_PREFIX).append(item.json()).append('}').append('\n');
+    }
     blockItems++;
     if (lines.length() >= BLOCK_BYTES) {
       endBlock();
@@ -142,7 +154,8 @@ public final class DataFileWriter {
             .putInt((int) crc.getValue())
             .putInt(uncompressedBytes);
     Bytes content = file.append(EMPTY_FINAL_BLOCK).append(trailer.array()).toBytes();
-    String path = String.format(Locale.ROOT, "data/%s-%06d.json.gz", name, files.size());
+    String path =
+        String.format(Locale.ROOT, "data/%s-%06d.%s.gz", name, files.size(), ion ? "ion" : "json");
     store.put(folder + path, content);
     files.add(
         new Manifest.DataFile(

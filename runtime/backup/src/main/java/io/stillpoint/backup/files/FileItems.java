@@ -31,6 +31,7 @@ abstract class FileItems implements ItemSource.Items {
   private final ImportFormat.Compression compression;
   private InputStream in;
   private @Nullable ItemParser parser;
+  private @Nullable CountingStream uncompressed;
   private long count;
   private boolean abandoned;
 
@@ -68,7 +69,8 @@ abstract class FileItems implements ItemSource.Items {
     try {
       if (parser == null) {
         in = decompress();
-        parser = createParser(in);
+        uncompressed = new CountingStream(in);
+        parser = createParser(uncompressed);
       }
       record = parser.next();
       if (record == null) {
@@ -98,6 +100,11 @@ abstract class FileItems implements ItemSource.Items {
       throw new InvalidInputException(
           problem + (abandoned ? "; the rest of the file was skipped" : ""));
     }
+  }
+
+  /** Returns the uncompressed bytes that have been read. */
+  final long bytesRead() {
+    return uncompressed == null ? 0 : uncompressed.count();
   }
 
   /** An error can quote a name of any size. */

@@ -7,6 +7,7 @@ import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Reads the files of an import, and validates each item as PutItem does. */
@@ -35,7 +37,8 @@ public final class ImportReader implements ItemSource {
    *
    * @param objects the objects that the user chose; not empty
    * @param useManifests false to read exactly these objects
-   * @param strict whether invalid input fails the job instead of being skipped
+   * @param strict whether these are an operator's files. They may have any of the layouts of {@link
+   *     AnyJsonParser}, and invalid input fails the job instead of being skipped
    */
   public ImportReader(
       BackupStore store,
@@ -135,9 +138,23 @@ public final class ImportReader implements ItemSource {
     return new FileItems(file.key(), raw, format.compressionOf(file.key())) {
       @Override
       ItemParser createParser(InputStream uncompressed) throws IOException {
-        return format.csv()
-            ? new CsvParser(uncompressed, format, table)
-            : JsonLinesParser.validating(uncompressed);
+        // The files of an export, and an operator's, say by their names what they are.
+        boolean byName =
+            format.type() == FileFormat.DYNAMODB_JSON && (strict || file.md5() != null);
+        return switch (byName ? FileFormat.ofName(file.key()) : format.type()) {
+          case CSV -> new CsvParser(uncompressed, format, table);
+          case ION -> new IonParser(uncompressed);
+          case DYNAMODB_JSON ->
+              strict && file.md5() == null
+                  ? new AnyJsonParser(uncompressed, table.key().hash().name())
+                  : JsonLinesParser.validating(uncompressed);
+        };
+      }
+
+      @Override
+      public OptionalLong reportedBytes() {
+        // DynamoDB's ProcessedSizeBytes counts the files.
+        return strict ? OptionalLong.empty() : OptionalLong.of(bytesRead());
       }
 
       @Override

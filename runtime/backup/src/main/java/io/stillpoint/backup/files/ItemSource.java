@@ -2,6 +2,7 @@ package io.stillpoint.backup.files;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.protocol.model.StoredItem;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,11 @@ public interface ItemSource {
   interface Items extends AutoCloseable {
     /** Returns the next item, which has a valid primary key, or null at the end. */
     @Nullable StoredItem next();
+
+    /** Returns the size with which the completely read part counts, if not that of its items. */
+    default OptionalLong reportedBytes() {
+      return OptionalLong.empty();
+    }
 
     @Override
     default void close() {}

@@ -19,7 +19,7 @@ public final class SourceCursor implements ItemSource.Items {
    * @param parts the number of complete parts
    * @param offset the number of items read or skipped in the next part
    * @param items the number of all items before the position
-   * @param bytes their DynamoDB size
+   * @param bytes their DynamoDB size, or what their parts have reported instead
    * @param errors the number of invalid items and files that were skipped before the position
    * @param firstError describes the first of those, or is empty
    */
@@ -42,6 +42,10 @@ public final class SourceCursor implements ItemSource.Items {
   private long items;
   private long bytes;
   private long errors;
+
+  /** The DynamoDB size of the items that have been read from the current part. */
+  private long partBytes;
+
   private String firstError;
 
   /** The number of items that {@link #seek} has yet to pass. */
@@ -63,10 +67,12 @@ public final class SourceCursor implements ItemSource.Items {
   public boolean seek(Deadline until) {
     while (toSkip > 0) {
       try {
-        if (part().next() == null) {
+        StoredItem skipped = part().next();
+        if (skipped == null) {
           throw new BackupException(
               "The source files changed while the job was interrupted. Start it again.");
         }
+        partBytes += skipped.size();
       } catch (InvalidInputException e) {
         // The checkpoint has counted it.
       }
@@ -99,8 +105,11 @@ public final class SourceCursor implements ItemSource.Items {
         offset++;
         items++;
         bytes += item.size();
+        partBytes += item.size();
         return item;
       }
+      bytes += part().reportedBytes().orElse(partBytes) - partBytes;
+      partBytes = 0;
       close();
       parts++;
       offset = 0;

@@ -25,6 +25,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.model.CreateBackup;
+import io.stillpoint.protocol.model.FileFormat;
 import io.stillpoint.protocol.model.ImportFormat;
 import io.stillpoint.protocol.model.RestoreTarget;
 import java.io.IOException;
@@ -170,7 +171,7 @@ public final class BackupAdmin implements Backups {
     Json.Obj schema = parseSchema(request.definition());
     ImportFormat format =
         new ImportFormat(
-            request.csvDelimiter() != null,
+            request.csvDelimiter() == null ? FileFormat.DYNAMODB_JSON : FileFormat.CSV,
             null,
             Objects.requireNonNullElse(request.csvDelimiter(), ','),
             List.of());

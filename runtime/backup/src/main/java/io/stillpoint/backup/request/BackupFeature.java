@@ -39,8 +39,8 @@ public final class BackupFeature implements Feature {
     if (table.status() == TableStatus.CREATING && service.jobs().isBeingLoaded(id)) {
       throw TableErrors.inUse(table.name(), "created");
     }
-    if (table.status() == TableStatus.ACTIVE && service.jobs().isBeingRead(id)) {
-      throw TableErrors.inUse(table.name(), "backed up or exported");
+    if (table.status() == TableStatus.ACTIVE && service.jobs().isBeingBackedUp(id)) {
+      throw TableErrors.inUse(table.name(), "backed up");
     }
   }
 
@@ -57,5 +57,10 @@ public final class BackupFeature implements Feature {
   @Override
   public Set<TableId> tablesWithJobs() {
     return service.jobs().queuedTables();
+  }
+
+  @Override
+  public boolean needsItems(TableId table) {
+    return service.jobs().isBeingExported(table);
   }
 }

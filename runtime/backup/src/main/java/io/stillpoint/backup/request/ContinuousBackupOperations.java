@@ -44,6 +44,9 @@ final class ContinuousBackupOperations {
   /** How long enabling waits for the first base, so that a small table is restorable at once. */
   private static final Duration FIRST_WINDOW_WAIT = Duration.ofSeconds(2);
 
+  /** How far a client's present may be ahead of this server's. */
+  private static final Duration CLIENT_CLOCK_SKEW = Duration.ofSeconds(15);
+
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
@@ -174,16 +177,26 @@ final class ContinuousBackupOperations {
     return callStore(() -> service.continuous().latest(table));
   }
 
-  /** Returns the window from which an existing table is exported. */
-  RecoveryWindow forExport(TableDefinition table, Instant time) {
+  /**
+   * Returns the window from which an existing table is exported, or empty if its archive has yet to
+   * reach the time.
+   */
+  Optional<RecoveryWindow> forExport(TableDefinition table, Instant time) {
     TableArchives archives = callStore(() -> service.continuous().archives(table));
     List<RecoveryWindow> own =
         archives.windows().stream()
             .filter(window -> window.table().id().equals(table.id()))
             .toList();
-    return archives
-        .ofTable(table.id(), time)
-        .orElseThrow(() -> notRestorable(own, table.name(), time, ErrorType.INVALID_EXPORT_TIME));
+    Optional<RecoveryWindow> covering = archives.ofTable(table.id(), time);
+    boolean upcoming =
+        ChangeLogSettings.of(table).hasRecovery()
+            && !own.isEmpty()
+            && own.stream().allMatch(window -> window.latest().isBefore(time))
+            && time.isBefore(service.now().plus(CLIENT_CLOCK_SKEW));
+    if (covering.isEmpty() && !upcoming) {
+      throw notRestorable(own, table.name(), time, ErrorType.INVALID_EXPORT_TIME);
+    }
+    return covering;
   }
 
   /**

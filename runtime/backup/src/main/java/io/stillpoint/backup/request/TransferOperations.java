@@ -6,7 +6,6 @@ import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.JobStatus;
-import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.Digests;
 import io.stillpoint.engine.admin.Problem;
@@ -28,6 +27,7 @@ import io.stillpoint.protocol.model.ResourceArn;
 import io.stillpoint.protocol.model.ResourceQuery;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,12 +88,16 @@ final class TransferOperations {
                   .newJob(
                       Kind.EXPORT, service.findSource(caller.account(), request.table(), deadline))
                   .with(Parameter.BUCKET, request.bucket())
-                  .with(Parameter.PREFIX, request.prefix());
-          if (request.time() != null) {
-            RecoveryWindow window = continuous.forExport(job.table(), request.time());
-            job =
-                job.with(Parameter.SOURCE, window.source(request.time()))
-                    .with(Parameter.TIME, request.time().toString());
+                  .with(Parameter.PREFIX, request.prefix())
+                  .with(Parameter.FORMAT, request.format().name());
+          Instant time = request.time();
+          if (time != null) {
+            String source =
+                continuous
+                    .forExport(job.table(), time)
+                    .map(window -> window.source(time))
+                    .orElse(null);
+            job = job.with(Parameter.SOURCE, source).with(Parameter.TIME, time.toString());
           }
           return describe(
               startOnce(
@@ -215,7 +219,8 @@ final class TransferOperations {
                             job.kind() == kind
                                 && job.get(Parameter.BUCKET) != null
                                 && caller.maySee(job.table().account(), job.table().name())
-                                && query.selects(job.table(), job.id()))
+                                && query.selectsBackward(job.table(), job.id()))
+                    .sorted(Comparator.comparing(BackupJob::id).reversed())
                     .toList();
             JsonWriter out = new JsonWriter().object().name(resultMember).array();
             jobs.stream()
@@ -276,7 +281,7 @@ final class TransferOperations {
     writeCommonMembers(out, job, "ExportFailed");
     out.member("S3Bucket", job.get(Parameter.BUCKET))
         .member("S3Prefix", job.get(Parameter.PREFIX))
-        .member("ExportFormat", "DYNAMODB_JSON")
+        .member("ExportFormat", job.outputFormat().name())
         .time(
             "ExportTime",
             requestedTime == null ? activity.started() : Instant.parse(requestedTime));

@@ -3,31 +3,55 @@ package io.stillpoint.engine.admin;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Reads items for a signed-in operator of the web console (OPS-14). Thread-safe. */
+/**
+ * Reads and edits items for a signed-in operator of the web console (OPS-14, DEV-2). The caller
+ * checks the operator's permissions.
+ *
+ * <p>Each call passes the same admission and quotas as a client's, and is audited with its table
+ * but without values. Keys and items are DynamoDB JSON. Methods block and throw {@link
+ * AdminException}, whose message may quote values and so must not be logged. Thread-safe.
+ */
 @ProviderType
 public interface Items {
+  /** An operator, as the audit trail names them, and the account whose tables they use. */
+  record Sender(String user, String address, String account) {}
+
   /**
    * Asks for one page of a PartiQL SELECT.
    *
-   * @param user the operator, for the audit trail; likewise {@code address}
+   * @param parameters a JSON array with the values of its question marks; null if it has none
    * @param limit the most items to read, including those that a filter drops
    * @param nextToken from the previous page; null for the first
    */
   record Query(
-      String user,
-      String address,
-      String account,
-      String statement,
-      int limit,
-      @Nullable String nextToken) {}
+      String statement, @Nullable String parameters, int limit, @Nullable String nextToken) {}
 
   /**
-   * Runs a statement through the same admission and quotas as a client's, and audits it with its
-   * table but without its text. Blocks.
+   * Names an item as an operator has seen it.
    *
-   * @return the JSON of the ExecuteStatement response
-   * @throws AdminException if the statement is not a SELECT, or fails. The message may quote the
-   *     statement, so it must not be logged
+   * @param version from {@link Opened}. An edit is refused if the item has changed since
    */
-  String select(Query query);
+  record Basis(String table, String key, String version) {}
+
+  /** A whole item, as it is now. */
+  record Opened(String item, String version) {}
+
+  /**
+   * Returns the JSON of the ExecuteStatement response, with a TableName added. Refuses any
+   * statement but SELECT.
+   */
+  String select(Sender sender, Query query);
+
+  Opened open(Sender sender, String table, String key);
+
+  /** Adds an item, unless its key is taken. */
+  void add(Sender sender, String table, String item);
+
+  /** Replaces an item with one that has the same key. */
+  void replace(Sender sender, Basis basis, String item);
+
+  void delete(Sender sender, Basis basis);
+
+  /** Runs a CreateTable request. */
+  void createTable(Sender sender, String request);
 }

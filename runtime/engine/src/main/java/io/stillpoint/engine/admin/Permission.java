@@ -6,6 +6,8 @@ public enum Permission {
   ADMINISTER("the role administrator"),
   /** Also needed to create an access key, and to choose where data goes. */
   READ_ITEMS("the grant --read-items"),
+  /** Create tables and change items in the web console. */
+  EDIT_ITEMS("the grant --edit-items, or a server with --dev"),
   INSTALL_CODE("the grant --install-code"),
   /** Name any file or secret of the server. No credential has this permission. */
   SERVER_SHELL("a shell on the server's machine");

@@ -208,6 +208,13 @@ public final class DeletedStreams {
     }
   }
 
+  /** Forgets all streams. Their holders expire as usual. */
+  public void discardAll() {
+    metadata
+        .list(COLLECTION, "", VersionedRow::key)
+        .forEach(key -> metadata.delete(COLLECTION, key));
+  }
+
   /** Deletes the expired rows and holders. Logs failures, which the next call repairs. */
   public void reclaim() {
     attempt(

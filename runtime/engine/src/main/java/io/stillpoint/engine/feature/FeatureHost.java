@@ -18,18 +18,22 @@ import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.changelog.stream.StreamReader;
+import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -227,6 +231,22 @@ public final class FeatureHost {
 
   public ChangeLogs changeLogs() {
     return control.changeLogs();
+  }
+
+  /**
+   * Reads a stream as the Streams API does, also that of a deleted table. The callback may run
+   * again.
+   */
+  public <T> T readStream(String account, StreamRef stream, Function<StreamReader, T> call) {
+    TableFinder finder = new TableFinder(registry, tables, control.lifecycle());
+    return new StreamOperations(
+            registry, finder, changeLogs(), control.lifecycle().deletedStreams(), settings)
+        .read(account, stream, TableData.defaultDeadline(), call);
+  }
+
+  /** Makes the streams of all deleted tables unreadable ahead of their time. */
+  public void discardDeletedStreams() {
+    control.lifecycle().deletedStreams().discardAll();
   }
 
   /** Returns the timelines, to which the positions in change logs refer. */

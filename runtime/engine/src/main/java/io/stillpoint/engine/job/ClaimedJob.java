@@ -57,6 +57,26 @@ final class ClaimedJob implements Runnable {
   /** Whether the job is blocked, and therefore exempt from the runner's concurrency limit. */
   private volatile boolean blocked;
 
+  /** Ends the current wait of a blocked job, or is null. Guarded by this, like the next field. */
+  private @Nullable Alarm alarm;
+
+  /** Whether {@link #resume} was called while the job was not waiting. */
+  private boolean resumed;
+
+  /** Runs the job once, whether its time comes first or {@link #resume} does. */
+  private final class Alarm implements Runnable {
+    @Override
+    public void run() {
+      synchronized (ClaimedJob.this) {
+        if (!equals(alarm)) {
+          return;
+        }
+        alarm = null;
+      }
+      ClaimedJob.this.run();
+    }
+  }
+
   ClaimedJob(JobRunner runner, Claim claim, JobHandler handler) {
     this.runner = runner;
     this.claim = claim;
@@ -106,7 +126,26 @@ final class ClaimedJob implements Runnable {
       next = handleFailure(stepping, "The job failed: " + e);
     }
     if (next != null) {
-      runner.schedule(this, next);
+      scheduleRun(next);
+    }
+  }
+
+  private synchronized void scheduleRun(Duration delay) {
+    if (blocked && !failed && !delay.isZero()) {
+      alarm = new Alarm();
+      runner.schedule(alarm, resumed ? Duration.ZERO : delay);
+      resumed = false;
+    } else {
+      runner.schedule(this, delay);
+    }
+  }
+
+  /** Ends the job's current wait, or else its next. Thread-safe. */
+  synchronized void resume() {
+    if (alarm == null) {
+      resumed = true;
+    } else {
+      runner.schedule(alarm, Duration.ZERO);
     }
   }
 
@@ -137,7 +176,7 @@ final class ClaimedJob implements Runnable {
       rest = runner.restAfter(Duration.ofNanos(runner.clock().nanoTime() - start), handler);
       saved = false;
     }
-    if (blocked && !wasBlocked) {
+    if (blocked && !wasBlocked && runner.mayBeAtLimit()) {
       // The job no longer counts toward the limit, so the runner can claim another.
       runner.wake();
     }

@@ -84,7 +84,8 @@ public interface JobHandler {
     record Blocked(Bytes progress, Duration delay) implements Step {}
 
     /**
-     * Like {@link Blocked}, but the job only waits for its turn, which does not count as a stall.
+     * Like {@link Blocked}, but the job only waits for its turn or for new work, which does not
+     * count as a stall.
      *
      * @param delay the time until the next step
      */

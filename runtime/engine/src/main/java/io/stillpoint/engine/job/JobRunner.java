@@ -181,6 +181,21 @@ public final class JobRunner implements AutoCloseable {
     }
   }
 
+  /**
+   * Runs the next step of a blocked or queued job ahead of its delay, if this server holds the job.
+   * Does not block.
+   */
+  public void resume(String id) {
+    ClaimedJob job = claimed.get(id);
+    if (job != null) {
+      job.resume();
+    }
+  }
+
+  boolean mayBeAtLimit() {
+    return claimed.size() >= kind.maxActiveJobs();
+  }
+
   /** Deletes jobs that completed at least {@code age} ago. Blocks. */
   void purge(Duration age) {
     try (Lease<CoordinationStore> store = registry.lease()) {

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.catalog.WriteNotices;
+import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.InstanceScheduler;
 import io.stillpoint.format.table.TableDefinition;
@@ -128,6 +130,15 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     }
   }
 
+  /**
+   * Returns whether recent surveys have found a table, so that a write on any server runs its task.
+   */
+  public synchronized boolean isWatching(TableId table) {
+    return instances.values().stream()
+        .map(tables -> tables.get(table))
+        .anyMatch(polled -> polled != null && !polled.surveyOverdue.hasPassed());
+  }
+
   /** Has every task check its table again. */
   public synchronized void wakeAll() {
     instances.values().forEach(tables -> tables.values().forEach(Polled::wake));
@@ -186,6 +197,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     private @Nullable Instant unwrittenAt;
 
     private Instant idleAt = Instant.EPOCH;
+    private Countdown surveyOverdue = clock.after(Duration.ZERO);
 
     /** The monotonic time at which this server last changed the table, or null. */
     private @Nullable Long changedNanos;
@@ -226,6 +238,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     }
 
     void onSurvey(LocatedTable found, Survey survey) {
+      surveyOverdue = clock.after(WriteNotices.MAX_READ_GAP);
       if (hasChangedSince(survey)) {
         return;
       }

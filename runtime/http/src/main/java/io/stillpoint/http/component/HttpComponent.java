@@ -7,6 +7,7 @@ import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.server.BindException;
 import io.stillpoint.http.server.HttpServer;
 import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.Development;
 import java.net.URI;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.condition.Condition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,8 +55,11 @@ public final class HttpComponent {
   /** Null until the engine has read the access keys. It is kept while the engine restarts. */
   private @Nullable SignaturePolicy policy;
 
-  /** The latest configuration if its address is waiting for an access key; otherwise null. */
-  private @Nullable Map<String, Object> awaitingKey;
+  /** A client that waits for the port must find the seed's tables. */
+  private boolean awaitingSeed;
+
+  /** The latest configuration if it is waiting for an access key or the seed; otherwise null. */
+  private @Nullable Map<String, Object> postponed;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -65,6 +70,7 @@ public final class HttpComponent {
   @Activate
   public HttpComponent(BundleContext context, Map<String, Object> configuration) {
     this.context = context;
+    awaitingSeed = context.getProperty(Development.SEED) != null;
     status = new ConfigurationStatus(context, Settings.PID);
     configure(configuration);
     registration =
@@ -74,12 +80,25 @@ public final class HttpComponent {
   @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
   synchronized void bindPolicy(SignaturePolicy current) {
     policy = current;
-    if (awaitingKey != null) {
-      modified(awaitingKey);
+    if (postponed != null) {
+      modified(postponed);
     }
   }
 
   void unbindPolicy(SignaturePolicy previous) {
+    // Declarative Services requires this method for a dynamic reference.
+  }
+
+  @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+  synchronized void bindCondition(Condition condition, Map<String, ?> properties) {
+    // The target of a reference would appear among the settings, as an unknown key.
+    if (Development.SEEDED.equals(properties.get(Condition.CONDITION_ID))) {
+      awaitingSeed = false;
+      Optional.ofNullable(postponed).ifPresent(this::modified);
+    }
+  }
+
+  void unbindCondition(Condition condition) {
     // Declarative Services requires this method for a dynamic reference.
   }
 
@@ -91,7 +110,7 @@ public final class HttpComponent {
 
   @Deactivate
   synchronized void deactivate() {
-    awaitingKey = null;
+    postponed = null;
     registration.unregister();
     status.close();
     HttpServer running = server;
@@ -103,7 +122,7 @@ public final class HttpComponent {
 
   private void configure(Map<String, Object> configuration) {
     problem = null;
-    awaitingKey = null;
+    postponed = null;
     Optional<String> unknown = Settings.SCHEMA.read(configuration).unknownKeys();
     unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", Settings.PID, warning));
     if (server != null && unknown.isPresent()) {
@@ -129,7 +148,11 @@ public final class HttpComponent {
     }
     try {
       Settings requested = Settings.of(configuration, context::getProperty);
-      if (Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH))) {
+      if (awaitingSeed) {
+        postponed = configuration;
+        problem = "the seed is not loaded yet";
+        return;
+      } else if (Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH))) {
         LOG.warn("--no-auth: anyone who can reach {} can use every table.", requested.host());
       } else if (!requested.isLoopback() && (policy == null || !policy.required())) {
         awaitKey(configuration, requested.host());
@@ -161,7 +184,7 @@ public final class HttpComponent {
   }
 
   private void awaitKey(Map<String, Object> configuration, String host) {
-    awaitingKey = configuration;
+    postponed = configuration;
     if (policy == null) {
       problem = "the engine has not read the access keys yet";
     } else {
@@ -207,7 +230,9 @@ public final class HttpComponent {
     if (running == null) {
       properties.put(
           Endpoint.STATUS,
-          awaitingKey != null && policy == null ? Endpoint.WAITING : Endpoint.FAILED);
+          postponed != null && (policy == null || awaitingSeed)
+              ? Endpoint.WAITING
+              : Endpoint.FAILED);
       properties.put(Endpoint.REASON, problem);
       return FrameworkUtil.asDictionary(properties);
     }

@@ -6,11 +6,13 @@ import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.pemPath;
 
 import io.netty.util.NetUtil;
+import io.stillpoint.support.config.Development;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -132,11 +134,15 @@ public record Settings(
   public static Settings of(Map<String, ?> configuration, UnaryOperator<String> property) {
     SettingValues values = SCHEMA.read(configuration, property).requireValid();
     int threads = values.get(THREADS);
+    List<String> hosts = new ArrayList<>(values.get(HOSTS));
+    if (Development.isEnabled(property)) {
+      hosts.add("host.docker.internal");
+    }
     Path dataFolder = Path.of(Objects.requireNonNullElse(property.apply("stillpoint.data"), ""));
     return new Settings(
         values.get(HOST),
         values.get(PORT),
-        inLowerCase(values.get(HOSTS)),
+        inLowerCase(hosts),
         values.get(REGION),
         threads == 0 ? Runtime.getRuntime().availableProcessors() : threads,
         Limits.parse(values),

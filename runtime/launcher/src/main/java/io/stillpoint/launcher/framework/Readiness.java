@@ -5,6 +5,7 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.Development;
 import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.SuppliedKey;
 import java.io.IOException;
@@ -29,8 +30,8 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Waits until the home instance is serving, the engine has admitted it, and the HTTP endpoint is
- * listening.
+ * Waits until the home instance is serving, the engine has admitted it, any seed is loaded, and the
+ * HTTP endpoint is listening.
  *
  * <p>The launcher cannot load bundle classes, so it reads service properties only. They are
  * documented in {@code BackendProperties}, {@code ServingInstances}, {@code SignaturePolicy} and
@@ -148,6 +149,8 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   private String await(StartupProgress progress) throws LaunchException, InterruptedException {
+    String seed = context.getProperty(Development.SEED);
+    SeedClient seeds = new SeedClient(context);
     while (true) {
       long seen = changes();
       requireActive();
@@ -157,6 +160,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       State endpoint = endpoint();
       // Throws if the listener has failed. The probes of a waiting server depend on it.
       adminAddress(context);
+      if (seed != null && storage.ready() && engine.ready() && seeds.isAvailable()) {
+        progress.waitingFor("the seed " + seed, ExitStatus.FAILED);
+        seeds.load(Path.of(seed)).forEach(progress::report);
+        seeds.announceLoaded();
+        seed = null;
+      }
       if (storage.ready() && engine.ready() && endpoint.ready()) {
         progress.finish();
         return endpoint.text();

@@ -74,10 +74,14 @@ public final class StartupProgress {
     if (seconds - reportedSeconds >= interval) {
       reported = missing;
       reportedSeconds = seconds;
-      String line = "Still starting after " + seconds + " s: waiting for " + missing;
-      LOG.info("{}", line);
-      terminal.accept(line);
+      report("Still starting after " + seconds + " s: waiting for " + missing);
     }
+  }
+
+  /** Logs and prints a line. */
+  void report(String line) {
+    LOG.info("{}", line);
+    terminal.accept(line);
   }
 
   /** Records that the server is ready. */

@@ -1,11 +1,14 @@
 package io.stillpoint.protocol.expression;
 
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,9 @@ public final class SearchCondition {
   private static final int MAX_CONDITIONS = 50;
 
   private final Condition filter;
+
+  /** The attributes that the expression compares by order. */
+  private final Set<String> ordered = new HashSet<>();
 
   /** The values that the whole expression requires attributes to equal. */
   private final Map<String, AttributeValue> equalities = new HashMap<>();
@@ -47,7 +53,17 @@ public final class SearchCondition {
       return inspect(not.part(), false, binding);
     } else if (part instanceof Syntax.Call call && !call.function().endsWith("_exists")) {
       throw invalidComparator();
+    } else if (part instanceof Syntax.In in) {
+      inspect(in.operand(), false, binding);
+      if (!in.candidates().stream().allMatch(Syntax.Value.class::isInstance)) {
+        throw binding.invalid("The list of IN can contain only values");
+      }
+    } else if (part instanceof Syntax.Between between) {
+      addOrdered(List.of(between.operand(), between.lower(), between.upper()), binding);
     } else if (part instanceof Syntax.Comparison comparison) {
+      if (!Set.of("=", "<>").contains(comparison.operator())) {
+        addOrdered(List.of(comparison.left(), comparison.right()), binding);
+      }
       inspect(List.of(comparison.left(), comparison.right()), false, binding);
       if (required && comparison.operator().equals("=")) {
         addEquality(comparison.left(), comparison.right(), binding);
@@ -63,6 +79,25 @@ public final class SearchCondition {
       conditions += inspect(part, required, binding);
     }
     return conditions;
+  }
+
+  private void addOrdered(List<Syntax> operands, Binding binding) {
+    inspect(operands, false, binding);
+    for (Syntax operand : operands) {
+      if (operand instanceof Syntax.Path path) {
+        ordered.add(binding.path(path).topLevel());
+      }
+    }
+  }
+
+  /**
+   * Throws VALIDATION if the expression applies a range to an attribute that is not a number, as
+   * DynamoDB is reported to.
+   */
+  public void checkComparators(KeyAttribute attribute) {
+    if (attribute.type() != AttributeValue.Type.N && ordered.contains(attribute.name())) {
+      throw invalidComparator();
+    }
   }
 
   private void addEquality(Syntax left, Syntax right, Binding binding) {

@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -131,6 +133,18 @@ public final class JsonReader {
    */
   public static Json.Obj parse(Bytes body, MemoryBudget.Reservation memory) {
     return parse(body, memory, null);
+  }
+
+  /** Returns the line of the first syntax error in a file, counted from 1. */
+  public static OptionalInt findSyntaxError(String text) throws IOException {
+    try (JsonParser parser = FACTORY.createParser(text)) {
+      while (parser.nextToken() != null) {
+        parser.finishToken();
+      }
+      return OptionalInt.empty();
+    } catch (JsonParseException e) {
+      return OptionalInt.of(e.getLocation().getLineNr());
+    }
   }
 
   /** Returns the bytes that a document is charged for its text, before any of its values. */

@@ -5,6 +5,7 @@ import static io.stillpoint.protocol.validation.Constraint.atMost;
 import static io.stillpoint.protocol.validation.Constraint.maxLength;
 import static io.stillpoint.protocol.validation.Constraint.minLength;
 import static io.stillpoint.protocol.validation.Constraint.oneOf;
+import static io.stillpoint.protocol.validation.Constraint.present;
 import static io.stillpoint.protocol.validation.Shape.member;
 import static io.stillpoint.protocol.validation.Shape.string;
 
@@ -31,8 +32,8 @@ public record DescribeStream(
               "ShardFilter",
               Shape.struct(
                   "ShardFilter",
-                  string("Type", oneOf("CHILD_SHARDS")),
-                  string("ShardId", minLength(28), maxLength(65)))));
+                  string("Type", present(), oneOf("CHILD_SHARDS")),
+                  string("ShardId", present(), minLength(28), maxLength(65)))));
 
   /**
    * Validates and decodes a request body.

@@ -7,6 +7,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A validated ExportTableToPointInTime request. The prefix, time and token are null if absent. */
@@ -15,6 +16,7 @@ public record ExportTable(
     String bucket,
     @Nullable String prefix,
     @Nullable Instant time,
+    FileFormat format,
     @Nullable String token) {
   private static final Shape.Struct SHAPE =
       Shape.struct(
@@ -37,7 +39,7 @@ public record ExportTable(
         "S3SseKmsKeyId");
     Instant time = BackupShapes.time(new Input(request), "ExportTime");
     Input input = Input.validate(request, SHAPE);
-    Map.of("ExportFormat", "ION", "ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
+    Map.of("ExportType", "INCREMENTAL_EXPORT", "S3SseAlgorithm", "KMS")
         .forEach(
             (name, value) -> {
               if (value.equals(input.text(name))) {
@@ -50,6 +52,8 @@ public record ExportTable(
         input.requiredText("S3Bucket"),
         input.text("S3Prefix"),
         time,
+        Objects.requireNonNullElse(
+            input.enumValue("ExportFormat", FileFormat.class), FileFormat.DYNAMODB_JSON),
         input.text("ClientToken"));
   }
 }

@@ -20,15 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The format of the files of an import.
  *
- * @param csv false for DynamoDB JSON
  * @param compression null to infer it from each file's name
  * @param header the CSV columns; empty if the first line of each file names them
  */
 public record ImportFormat(
-    boolean csv, @Nullable Compression compression, char delimiter, List<String> header) {
+    FileFormat type, @Nullable Compression compression, char delimiter, List<String> header) {
   /** The format of exports and backups. */
   public static final ImportFormat EXPORT =
-      new ImportFormat(false, Compression.GZIP, ',', List.of());
+      new ImportFormat(FileFormat.DYNAMODB_JSON, Compression.GZIP, ',', List.of());
 
   /** The InputCompressionType values of the DynamoDB API. */
   public enum Compression {
@@ -59,14 +58,12 @@ public record ImportFormat(
 
   static ImportFormat from(Json.Obj request) {
     Input input = Input.validate(request, SHAPE);
-    if (input.requiredText("InputFormat").equals("ION")) {
-      throw Parameters.unsupported("InputFormat ION");
-    }
+
     Optional<Input> csv =
         Optional.ofNullable(input.struct("InputFormatOptions"))
             .map(options -> options.struct("Csv"));
     return new ImportFormat(
-        input.requiredText("InputFormat").equals("CSV"),
+        input.requiredEnumValue("InputFormat", FileFormat.class),
         input.enumValue("InputCompressionType", Compression.class),
         csv.map(options -> options.text("Delimiter")).orElse(",").charAt(0),
         csv.map(options -> options.textList("HeaderList")).orElse(List.of()));
@@ -84,9 +81,9 @@ public record ImportFormat(
 
   /** Writes the API's members into an open JSON object. */
   public JsonWriter write(JsonWriter out) {
-    out.member("InputFormat", csv ? "CSV" : "DYNAMODB_JSON")
+    out.member("InputFormat", type.name())
         .member("InputCompressionType", compression == null ? null : compression.name());
-    if (csv) {
+    if (type == FileFormat.CSV) {
       out.name("InputFormatOptions")
           .object()
           .name("Csv")

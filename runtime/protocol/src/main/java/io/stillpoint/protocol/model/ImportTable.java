@@ -46,9 +46,11 @@ public record ImportTable(
     Input input = Input.validate(request, SHAPE);
     Input source = input.requiredStruct("S3BucketSource");
     ImportFormat format = ImportFormat.from(request);
-    if (!format.csv() && input.has("InputFormatOptions")) {
+    if (format.type() != FileFormat.CSV && input.has("InputFormatOptions")) {
       throw Input.invalid(
-          "Invalid Request: Unsupported InputFormatOptions for the given input format: DYNAMODB_JSON.");
+          "Invalid Request: Unsupported InputFormatOptions for the given input format: "
+              + format.type()
+              + ".");
     }
     Parameters.checkNames("HeaderList", format.header(), COLUMN);
     return new ImportTable(

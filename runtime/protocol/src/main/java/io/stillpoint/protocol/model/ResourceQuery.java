@@ -41,11 +41,21 @@ public record ResourceQuery(@Nullable TableRef table, int limit, String afterId)
         after.substring(after.lastIndexOf('/') + 1));
   }
 
-  /** Returns whether a resource of a table matches this query. */
+  /**
+   * Returns whether a resource of a table matches this query, in a listing with the oldest first.
+   */
   public boolean selects(TableDefinition owner, String id) {
-    return id.compareTo(afterId) > 0
-        && (table == null
-            || (table.name().equals(owner.name())
-                && (table.account() == null || table.account().equals(owner.account()))));
+    return id.compareTo(afterId) > 0 && covers(owner);
+  }
+
+  /** Like {@link #selects}, in a listing with the newest first. */
+  public boolean selectsBackward(TableDefinition owner, String id) {
+    return (afterId.isEmpty() || id.compareTo(afterId) < 0) && covers(owner);
+  }
+
+  private boolean covers(TableDefinition owner) {
+    return table == null
+        || (table.name().equals(owner.name())
+            && (table.account() == null || table.account().equals(owner.account())));
   }
 }

@@ -11,6 +11,7 @@ import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.KeySchema;
+import io.stillpoint.format.table.Projection;
 import io.stillpoint.format.table.Throughput;
 import io.stillpoint.format.table.VectorSchema;
 import io.stillpoint.protocol.error.ServiceException;
@@ -22,6 +23,9 @@ import java.util.Map;
 /** Declares, validates and decodes the vector indexes of a request (API Reference, VectorIndex). */
 final class VectorParameters {
   private static final int MAX_INLINE_FILTERS = 18;
+
+  /** Reported of DynamoDB, where other indexes can have 20. */
+  private static final int MAX_PROJECTED_ATTRIBUTES = 19;
 
   private static final Shape SEARCH_SCHEMA =
       Shape.list(
@@ -80,11 +84,16 @@ final class VectorParameters {
               + " INLINE_FILTER elements");
     }
     KeyValidation.checkDistinct(schema, "Two elements in the SearchSchema have the same name");
+    Projection projection = IndexParameters.projection(index);
+    if (projection.nonKeyAttributes().size() > MAX_PROJECTED_ATTRIBUTES) {
+      throw ServiceException.invalidParameter(
+          "A vector index can have at most " + MAX_PROJECTED_ATTRIBUTES + " NonKeyAttributes");
+    }
     return new NewIndex(
         index.requiredText("IndexName"),
         IndexDefinition.Kind.VECTOR,
         new KeySchema(hash, List.of()),
-        IndexParameters.projection(index),
+        projection,
         Throughput.NONE,
         new VectorSchema(
             index.requiredStruct("VectorAttribute").requiredText("AttributeName"),

@@ -94,7 +94,7 @@ public record EngineSettings(
           .role(Setting.Role.PER_SERVER)
           .describedAs("The key that a [rotation](security.md#rotate-the-master-key) changes to.");
 
-  private static final Setting<Boolean> ENCRYPTED_AT_REST =
+  static final Setting<Boolean> ENCRYPTED_AT_REST =
       SCHEMA
           .declare("encryptedAtRest", flag())
           .defaultsTo("false")

@@ -2,6 +2,7 @@ package io.stillpoint.engine.backend.settings;
 
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.Development;
 import io.stillpoint.support.config.ServerKeys;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,31 +25,36 @@ import org.slf4j.LoggerFactory;
 public final class SettingsSource {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsSource.class);
 
-  private final boolean forceInstantTables;
+  /** The values that the launcher's options put in place of the file's. */
+  private final Map<String, Object> overrides = new HashMap<>();
+
   private final ConfigurationStatus status;
   private volatile EngineSettings current = EngineSettings.DEFAULT;
 
   /** The last valid configuration. Guarded by this. */
   private Map<String, ?> accepted = Map.of();
 
-  /** Creates the component. The launcher's {@code --instant-tables} overrides the file. */
+  /** Creates the component. */
   @Activate
   public SettingsSource(BundleContext context, Map<String, ?> configuration) {
-    forceInstantTables = Boolean.parseBoolean(context.getProperty("stillpoint.instantTables"));
+    if (Boolean.parseBoolean(context.getProperty("stillpoint.instantTables"))) {
+      overrides.put(EngineSettings.INSTANT_TABLES.key(), true);
+    }
+    if (Development.isEnabled(context::getProperty)) {
+      overrides.put(EngineSettings.ENCRYPTED_AT_REST.key(), true);
+    }
     status = new ConfigurationStatus(context, ServerKeys.PID);
     configure(configuration);
   }
 
   /** Creates a source from a configuration, for use without OSGi. */
   public SettingsSource(Map<String, ?> configuration) {
-    forceInstantTables = false;
     status = new ConfigurationStatus(null, ServerKeys.PID);
     configure(configuration);
   }
 
   /** Creates a source with fixed settings, for use without OSGi. */
   public SettingsSource(EngineSettings settings) {
-    forceInstantTables = false;
     status = new ConfigurationStatus(null, ServerKeys.PID);
     current = Objects.requireNonNull(settings, "settings");
   }
@@ -66,9 +72,7 @@ public final class SettingsSource {
   private synchronized void configure(Map<String, ?> configuration) {
     Optional<String> unknown = EngineSettings.SCHEMA.read(configuration).unknownKeys();
     Map<String, Object> effective = new HashMap<>(configuration);
-    if (forceInstantTables) {
-      effective.put(EngineSettings.INSTANT_TABLES.key(), true);
-    }
+    effective.putAll(overrides);
     try {
       status.requireKnown(unknown);
       EngineSettings parsed = EngineSettings.of(effective);

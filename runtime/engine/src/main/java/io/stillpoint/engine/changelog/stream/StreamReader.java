@@ -119,8 +119,8 @@ public final class StreamReader {
     Bookmark start =
         switch (request.type()) {
           case TRIM_HORIZON -> trimHorizon();
-          case LATEST -> bookmarkAt(latestPosition());
-          case AT_TIMESTAMP -> bookmarkAt(positionAt(requireNonNull(request.timestamp())));
+          case LATEST -> latest();
+          case AT_TIMESTAMP -> at(requireNonNull(request.timestamp()));
           case AT_SEQUENCE_NUMBER -> resume(shard, requireNonNull(request.sequenceNumber()), false);
           case AFTER_SEQUENCE_NUMBER ->
               resume(shard, requireNonNull(request.sequenceNumber()), true);
@@ -132,8 +132,19 @@ public final class StreamReader {
     return new ShardIterator(ref, shard.number(), place.position(), place.nonce(), now);
   }
 
-  private Bookmark trimHorizon() {
+  /** Returns the place of the oldest record. */
+  public Bookmark trimHorizon() {
     return bookmarkAt(Chunk.firstPosition(span().start()));
+  }
+
+  /** Returns the place after every write that has been acknowledged. */
+  public Bookmark latest() {
+    return bookmarkAt(latestPosition());
+  }
+
+  /** Returns the place of the first record at or after a time in the past. */
+  public Bookmark at(Instant time) {
+    return bookmarkAt(positionAt(time));
   }
 
   /** Returns the bookmark for a position from the start to the end of the stream's span. */
@@ -287,6 +298,11 @@ public final class StreamReader {
       return read(from, limit, memory);
     }
     return page(shard, records, next);
+  }
+
+  /** Reads at a place, which unlike an iterator does not expire. */
+  public Records read(int shard, Bookmark from, int limit, MemoryBudget.Reservation memory) {
+    return read(iteratorAt(new Shard(stream, shard), from), limit, memory);
   }
 
   private boolean isBeforeEnd(Bookmark place) {

@@ -3,13 +3,12 @@ package io.stillpoint.engine.dynamodb.partiql;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Items;
-import io.stillpoint.engine.request.Caller;
-import io.stillpoint.engine.request.Grant;
-import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.dynamodb.LocalClient;
 import io.stillpoint.engine.request.RequestHandler;
-import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.request.Role;
+import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ExecuteStatement;
@@ -18,21 +17,28 @@ import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Implements {@link Items} by sending ExecuteStatement requests to the dispatcher. */
+/**
+ * Implements {@link Items} with ordinary requests.
+ *
+ * <p>An edit first compares the whole item with what the operator has seen. Its write then expects
+ * every known attribute, through the legacy parameters, which unlike an expression have no limit of
+ * 4 KB. No condition can exclude an attribute that is added between the two; a replacement keeps
+ * it.
+ */
 @Component(service = Items.class)
 public final class ItemAdmin implements Items {
-  private static final String OPERATION = "ExecuteStatement";
-
-  /** Makes the dispatcher reject writes too. No access key can have this name. */
-  private static final Grant GRANT = new Grant("(console)", Role.READ_ONLY, List.of());
+  private static final String CHANGED =
+      "The item has been changed or deleted since you opened it. Nothing was saved.";
+  private static final Json ABSENT = new Json.Obj(Map.of("Exists", Json.Bool.FALSE));
 
   private final RequestHandler handler;
   private final StatementCache statements = new StatementCache();
@@ -43,57 +49,209 @@ public final class ItemAdmin implements Items {
   }
 
   @Override
-  public String select(Query query) {
+  public String select(Sender sender, Query query) {
     String table = "";
     Result result = Result.FAILED;
     try {
-      Bytes body =
+      JsonWriter request =
           new JsonWriter()
               .object()
               .member("Statement", query.statement())
               .member("Limit", query.limit())
-              .member("NextToken", query.nextToken())
-              .endObject()
-              .toBytes();
+              .member("NextToken", query.nextToken());
+      if (query.parameters() != null) {
+        request.name("Parameters").raw(Bytes.utf8(query.parameters()));
+      }
+      Bytes body = request.endObject().toBytes();
       BoundStatement statement =
           statements.bind(ExecuteStatement.from(JsonFields.parse(body).object()).statement());
       table = statement.table().name();
       if (!statement.isSelect()) {
         result = Result.DENIED;
-        throw new AdminException("The item explorer is read-only: it runs only SELECT statements.");
+        throw new AdminException(
+            "The statement field is read-only: it runs only SELECT statements.");
       }
-      String page = send(new Caller(query.account(), "localhost", GRANT, query.address()), body);
+      Bytes page = client(sender, Role.READ_ONLY).send("ExecuteStatement", body);
       result = Result.DONE;
-      return page;
+      // Adds a member without parsing the page. A table's name needs no escapes.
+      return "{\"TableName\":\"" + table + "\"," + page.slice(1, page.length()).utf8();
     } catch (ServiceException | IllegalArgumentException e) {
       throw new AdminException(String.valueOf(e.getMessage()));
     } finally {
-      new AuditEvent(new Actor("console", query.user(), query.address()), OPERATION, table, result)
-          .with("account", query.account())
-          .record();
+      audit(sender, "ExecuteStatement", table, result);
     }
   }
 
-  /** Waits for the response. The dispatcher limits that time, and always replies. */
-  private String send(Caller caller, Bytes body) {
-    CompletableFuture<Response> reply = new CompletableFuture<>();
-    handler.handle(
-        new Request(caller, OPERATION, body, UUID.randomUUID().toString()), reply::complete);
-    Response response = reply.join();
-    try {
-      if (response.status() == 200) {
-        return response.body().utf8();
+  @Override
+  public Opened open(Sender sender, String table, String key) {
+    return audited(
+        sender,
+        "GetItem",
+        table,
+        () -> {
+          Bytes item =
+              encode(
+                  read(sender, table, parse(key))
+                      .orElseThrow(() -> new AdminException("The item has been deleted.")));
+          return new Opened(item.utf8(), item.sha256().hex());
+        });
+  }
+
+  @Override
+  public void add(Sender sender, String table, String item) {
+    write(
+        sender,
+        "PutItem",
+        table,
+        "An item with this key exists. Nothing was saved.",
+        () -> {
+          Bytes description =
+              client(sender, Role.READ_ONLY).send("DescribeTable", body(table, Map.of()));
+          String key =
+              JsonFields.parse(description)
+                  .child("Table")
+                  .children("KeySchema")
+                  .get(0)
+                  .text("AttributeName");
+          return Map.of("Item", parse(item), "Expected", new Json.Obj(Map.of(key, ABSENT)));
+        });
+  }
+
+  @Override
+  public void replace(Sender sender, Basis basis, String item) {
+    write(
+        sender,
+        "UpdateItem",
+        basis.table(),
+        CHANGED,
+        () -> replacement(parse(basis.key()), readUnchanged(sender, basis), parse(item)));
+  }
+
+  private static Map<String, Json> replacement(Json.Obj key, Json.Obj before, Json.Obj after) {
+    Map<String, Json> expected = expecting(before);
+    after.members().keySet().forEach(name -> expected.putIfAbsent(name, ABSENT));
+    Map<String, Json> updates = new HashMap<>();
+    for (String name : expected.keySet()) {
+      Json value = after.members().get(name);
+      if (value == null) {
+        updates.put(name, new Json.Obj(Map.of("Action", new Json.Str("DELETE"))));
+      } else if (!value.equals(before.get(name))) {
+        updates.put(name, new Json.Obj(Map.of("Value", value)));
       }
-      // DynamoDB spells the member in two ways, and omits it from some errors.
-      JsonFields error = JsonFields.parse(response.body());
-      throw new AdminException(
-          error.text(
-              Stream.of("message", "Message")
-                  .filter(error.object().members()::containsKey)
-                  .findFirst()
-                  .orElse("__type")));
-    } finally {
-      response.release();
     }
+    if (!Collections.disjoint(updates.keySet(), key.members().keySet())) {
+      throw new AdminException(
+          "A key cannot be changed. Add an item with the new key, and delete this one.");
+    }
+    return Map.of(
+        "Key", key, "Expected", new Json.Obj(expected), "AttributeUpdates", new Json.Obj(updates));
+  }
+
+  @Override
+  public void delete(Sender sender, Basis basis) {
+    write(
+        sender,
+        "DeleteItem",
+        basis.table(),
+        CHANGED,
+        () ->
+            Map.of(
+                "Key",
+                parse(basis.key()),
+                "Expected",
+                new Json.Obj(expecting(readUnchanged(sender, basis)))));
+  }
+
+  @Override
+  public void createTable(Sender sender, String request) {
+    String table = parse(request).get("TableName") instanceof Json.Str name ? name.value() : "";
+    audited(
+        sender,
+        "CreateTable",
+        table,
+        () -> client(sender, Role.ADMIN).send("CreateTable", Bytes.utf8(request)));
+  }
+
+  private static Map<String, Json> expecting(Json.Obj item) {
+    Map<String, Json> expected = new HashMap<>();
+    item.members()
+        .forEach((name, value) -> expected.put(name, new Json.Obj(Map.of("Value", value))));
+    return expected;
+  }
+
+  private Json.Obj readUnchanged(Sender sender, Basis basis) {
+    return read(sender, basis.table(), parse(basis.key()))
+        .filter(item -> encode(item).sha256().hex().equals(basis.version()))
+        .orElseThrow(() -> new AdminException(CHANGED));
+  }
+
+  private Optional<Json.Obj> read(Sender sender, String table, Json.Obj key) {
+    Bytes response =
+        client(sender, Role.READ_ONLY)
+            .send("GetItem", body(table, Map.of("Key", key, "ConsistentRead", Json.Bool.TRUE)));
+    return Optional.ofNullable((Json.Obj) JsonFields.parse(response).object().get("Item"));
+  }
+
+  /**
+   * Sends a conditional write.
+   *
+   * @param conflict the message if its condition fails
+   */
+  private void write(
+      Sender sender,
+      String operation,
+      String table,
+      String conflict,
+      Supplier<Map<String, Json>> members) {
+    audited(
+        sender,
+        operation,
+        table,
+        () -> {
+          try {
+            return client(sender, Role.READ_WRITE).send(operation, body(table, members.get()));
+          } catch (ServiceException e) {
+            throw e.type() == ErrorType.CONDITIONAL_CHECK_FAILED ? new AdminException(conflict) : e;
+          }
+        });
+  }
+
+  private LocalClient client(Sender sender, Role role) {
+    return LocalClient.of(handler, sender.account(), "console", role, sender.address());
+  }
+
+  private static Bytes body(String table, Map<String, Json> members) {
+    return LocalClient.request(table).members(members).endObject().toBytes();
+  }
+
+  private static Bytes encode(Json.Obj item) {
+    return new JsonWriter().object().members(item.members()).endObject().toBytes();
+  }
+
+  private static Json.Obj parse(String json) {
+    try {
+      return JsonFields.parseItem(Bytes.utf8(json)).object();
+    } catch (IllegalArgumentException e) {
+      throw new AdminException("This is not one JSON object with distinct names.");
+    }
+  }
+
+  private static <T> T audited(Sender sender, String operation, String table, Supplier<T> call) {
+    Result result = Result.FAILED;
+    try {
+      T value = call.get();
+      result = Result.DONE;
+      return value;
+    } catch (ServiceException e) {
+      throw new AdminException(String.valueOf(e.getMessage()));
+    } finally {
+      audit(sender, operation, table, result);
+    }
+  }
+
+  private static void audit(Sender sender, String operation, String table, Result result) {
+    new AuditEvent(new Actor("console", sender.user(), sender.address()), operation, table, result)
+        .with("account", sender.account())
+        .record();
   }
 }

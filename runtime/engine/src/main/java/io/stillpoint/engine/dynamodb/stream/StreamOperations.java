@@ -132,7 +132,8 @@ public record StreamOperations(
           // The instance may not have applied a pending update, and then has no log to read.
           boolean addedByPendingUpdate = beforeUpdate.isEmpty() && table.isPending();
           boolean readable = table.status() != TableStatus.CREATING && !addedByPendingUpdate;
-          LogHead.Span span = readable ? read(caller, ref, deadline, StreamReader::span) : null;
+          LogHead.Span span =
+              readable ? read(caller.account(), ref, deadline, StreamReader::span) : null;
           StreamStatus status =
               span == null || beforeUpdate.isEmpty()
                   ? StreamStatus.ENABLING
@@ -162,7 +163,8 @@ public record StreamOperations(
         List.of(request.stream().table()),
         (deadline, memory) -> {
           ShardIterator iterator =
-              read(caller, request.stream(), deadline, reader -> reader.iterator(request));
+              read(
+                  caller.account(), request.stream(), deadline, reader -> reader.iterator(request));
           return new JsonWriter()
               .object()
               .member("ShardIterator", iterator.encode())
@@ -182,22 +184,21 @@ public record StreamOperations(
           Function<StreamReader, StreamReader.Records> page =
               reader -> reader.read(request.iterator(), request.limit(), memory);
           return StreamResponses.records(
-              read(caller, ref, deadline, page), settings.current().region());
+              read(caller.account(), ref, deadline, page), settings.current().region());
         });
   }
 
   /** Reads a stream from its table or, if that is deleted, from the log that was saved. */
-  private <T> T read(
-      Caller caller, StreamRef ref, Deadline deadline, Function<StreamReader, T> call) {
+  public <T> T read(
+      String account, StreamRef ref, Deadline deadline, Function<StreamReader, T> call) {
     Function<ChangeLog, T> onLog = log -> call.apply(new StreamReader(log, logs.sequencer(), ref));
     try {
-      return logs.withLog(caller.account(), ref.table(), deadline, onLog);
+      return logs.withLog(account, ref.table(), deadline, onLog);
     } catch (ServiceException e) {
       if (e.type() != ErrorType.RESOURCE_NOT_FOUND) {
         throw e;
       }
-      return deleted.withLog(
-          deleted.find(caller.account(), ref).orElseThrow(() -> e), deadline, onLog);
+      return deleted.withLog(deleted.find(account, ref).orElseThrow(() -> e), deadline, onLog);
     }
   }
 

@@ -4,11 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.changelog.LogHead;
-import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.engine.changelog.stream.RecordJson;
 import io.stillpoint.engine.changelog.stream.Shard;
 import io.stillpoint.engine.changelog.stream.StreamReader;
-import io.stillpoint.format.entry.ChangeRecord;
-import io.stillpoint.format.entry.WriteTimes;
 import io.stillpoint.format.table.KeyAttribute;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
@@ -21,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the responses of the Streams API. */
 final class StreamResponses {
-  private static final int EVENT_ID_BYTES = 16;
 
   /** Roughly the JSON around one record, or around a page. */
   private static final int FIELDS_BYTES = 512;
@@ -96,35 +93,8 @@ final class StreamResponses {
       out.member("NextShardIterator", page.next().encode());
     }
     out.name("Records").array();
-    page.records().forEach(record -> record(out, page.shard(), record, region));
+    page.records()
+        .forEach(record -> RecordJson.writeForGetRecords(out, page.shard(), record, region));
     return out.endArray().endObject().toBytes();
-  }
-
-  private static void record(JsonWriter out, Shard shard, LogRecord record, String region) {
-    ChangeRecord change = record.change();
-    StreamDefinition.ViewType view = shard.stream().viewType();
-    String sequenceNumber = shard.sequenceNumber(record);
-    Bytes id = change.batch().bytes().concat(Bytes.utf8(sequenceNumber)).sha256();
-    out.object().member("eventID", id.slice(0, EVENT_ID_BYTES).hex());
-    out.member("eventName", change.isRemoval() ? "REMOVE" : change.event().name());
-    out.member("eventVersion", "1.1")
-        .member("eventSource", "aws:dynamodb")
-        .member("awsRegion", region);
-    if (change.event() == ChangeRecord.Event.EXPIRE) {
-      out.name("userIdentity").object();
-      out.member("PrincipalId", "dynamodb.amazonaws.com").member("Type", "Service").endObject();
-    }
-    out.name("dynamodb").object();
-    out.member("ApproximateCreationDateTime", WriteTimes.toInstant(record.time()).getEpochSecond());
-    out.name("Keys").raw(change.keys());
-    // The log also keeps new images for point-in-time recovery, but old ones only for the stream.
-    if (view.hasNewImage() && !change.newImage().isEmpty()) {
-      out.name("NewImage").raw(change.newImage());
-    }
-    if (!change.oldImage().isEmpty()) {
-      out.name("OldImage").raw(change.oldImage());
-    }
-    out.member("SequenceNumber", sequenceNumber).member("SizeBytes", change.size());
-    out.member("StreamViewType", view.name()).endObject().endObject();
   }
 }

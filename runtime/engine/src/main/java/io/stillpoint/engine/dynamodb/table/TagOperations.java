@@ -54,7 +54,8 @@ public record TagOperations(TableOperations tables) {
   /** Adds or removes tags atomically. The table's status does not change. */
   public Bytes change(String account, TagChange request, Deadline deadline) {
     onResource(request.table(), request.stream(), () -> tables.alter(account, request, deadline));
-    return Bytes.utf8("{}");
+    // DynamoDB sends no body for an operation without an output shape.
+    return Bytes.EMPTY;
   }
 
   static TableDefinition apply(TableInfo table, TagChange request, Instant now) {

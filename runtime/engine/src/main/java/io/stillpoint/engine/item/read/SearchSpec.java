@@ -71,6 +71,9 @@ public record SearchSpec(
                 + name);
       }
     }
+    if (condition != null) {
+      index.attributes().forEach(condition::checkComparators);
+    }
     if (index.key().equals(KeySchema.NONE)) {
       return new KeyRange.OfSpace(null, null);
     }

@@ -107,7 +107,7 @@ final class TableDeletion {
   private void deleteOnBackend(TableIntent intent, long revision, Deadline deadline) {
     Attempt attempt = Attempt.within(deadline);
     try (Lease<StorageEngine> lease = backends.lease(intent.instance(), attempt.deadline())) {
-      if (hasLogToSave(intent.definition())) {
+      if (hasLogToSave(intent.definition()) || listener.needsItems(intent.table())) {
         TableDefinition sealed = seal(intent.definition());
         lease
             .service()
@@ -172,11 +172,15 @@ final class TableDeletion {
       // call as a deleted table.
       return false;
     }
-    if (table == null || !hasLogToSave(table.definition())) {
+    boolean itemsNeeded = table != null && listener.needsItems(intent.table());
+    if (table == null || !(itemsNeeded || hasLogToSave(table.definition()))) {
       return true;
     }
     LocatedTable sealed =
         table.isSealed() ? table : locator.alter(table, seal(table.definition()), deadline);
+    if (itemsNeeded) {
+      return false;
+    }
     Deadline slice =
         Deadline.after(Duration.ofNanos(deadline.remainingNanos() / SLICES_PER_ATTEMPT));
     boolean saved = streams.save(sealed, slice, deadline) && saveForRecovery(sealed, deadline);

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.lifecycle;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.format.table.TableDefinition;
@@ -41,6 +42,14 @@ public interface TableListener {
    * @throws io.stillpoint.api.error.StorageException with the reason that operators see
    */
   default boolean saveForRecovery(LocatedTable sealed, Deadline deadline) {
+    return false;
+  }
+
+  /**
+   * Returns whether the feature still reads a table's items. A deletion then seals the table, and
+   * waits. May block.
+   */
+  default boolean needsItems(TableId table) {
     return false;
   }
 }

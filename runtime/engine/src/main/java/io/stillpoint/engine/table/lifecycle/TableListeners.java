@@ -1,6 +1,7 @@
 package io.stillpoint.engine.table.lifecycle;
 
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.format.table.TableDefinition;
@@ -33,5 +34,10 @@ public final class TableListeners implements TableListener {
   @Override
   public boolean saveForRecovery(LocatedTable sealed, Deadline deadline) {
     return listeners.stream().anyMatch(listener -> listener.saveForRecovery(sealed, deadline));
+  }
+
+  @Override
+  public boolean needsItems(TableId table) {
+    return listeners.stream().anyMatch(listener -> listener.needsItems(table));
   }
 }

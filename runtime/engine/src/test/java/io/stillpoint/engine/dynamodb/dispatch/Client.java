@@ -7,6 +7,7 @@ import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.Parsed;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,7 +40,10 @@ public record Client(RequestHandler handler) {
     try {
       Response response = reply.get(30, TimeUnit.SECONDS);
       response.release();
-      return new Reply(response.status(), Parsed.json(response.body()), response.body().utf8());
+      return new Reply(
+          response.status(),
+          response.body().isEmpty() ? new Json.Obj(Map.of()) : Parsed.json(response.body()),
+          response.body().utf8());
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new AssertionError("no reply within 30 s to " + operation + " " + body, e);
     }

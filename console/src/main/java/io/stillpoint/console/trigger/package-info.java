@@ -1,0 +1,2 @@
+/** The commands for stream triggers. */
+package io.stillpoint.console.trigger;

@@ -1,0 +1,131 @@
+package io.stillpoint.bench;
+
+import com.sun.net.httpserver.HttpServer;
+import io.stillpoint.bench.load.BenchTable;
+import io.stillpoint.bench.load.PacedPuts;
+import io.stillpoint.bench.measure.Goal;
+import io.stillpoint.bench.server.PostgresServer;
+import io.stillpoint.bench.server.Scratch;
+import io.stillpoint.bench.server.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Measures how far a trigger trails its table's writes, and what it costs without any. */
+final class TriggerBenchmark {
+  private static final int RATE = 2_000;
+  private static final int CONNECTIONS = 32;
+  private static final int WARM_UP_SECONDS = 40;
+  private static final int RUN_SECONDS = 20;
+
+  /** Outlasts the table's write notice, and the delay of PostgreSQL's statistics. */
+  private static final int SETTLING_SECONDS = 70;
+
+  private final Report report;
+
+  /** From sending a write to receiving its record. */
+  private final List<Long> delayNanos = Collections.synchronizedList(new ArrayList<>());
+
+  TriggerBenchmark(Report report) {
+    this.report = report;
+  }
+
+  void runBusy() throws Exception {
+    report.heading("trigger: %,d puts/s of 450 bytes on SQLite with -Xmx128m", RATE);
+    HttpServer function = startFunction();
+    try (Scratch folder = Scratch.create("trigger");
+        ServerProcess server = ServerProcess.startOn(folder, "-Xmx128m")) {
+      createTrigger(server, function);
+      write(server, WARM_UP_SECONDS);
+      delayNanos.clear();
+      write(server, RUN_SECONDS);
+      List<Long> delays = new ArrayList<>(delayNanos);
+      report.line("received %,d records/s", delays.size() / RUN_SECONDS);
+      report.evaluate(
+          Goal.atMost("Write to function p99", "ms", 500),
+          ChangeLogBenchmark.percentileMillis(delays, 99));
+    } finally {
+      function.stop(0);
+    }
+  }
+
+  void runIdle() throws Exception {
+    report.heading("postgres-trigger-idle: a trigger whose table has no more writes");
+    HttpServer function = startFunction();
+    try (Scratch folder = Scratch.create("trigger");
+        PostgresServer postgres = new PostgresServer()) {
+      postgres.configureAsHome(folder);
+      try (ServerProcess server = ServerProcess.startOn(folder, "")) {
+        createTrigger(server, function);
+        server.client().call("PutItem", ChangeLogBenchmark.timedPut(0));
+        String id =
+            server
+                .client()
+                .call("DescribeTable", "{\"TableName\":\"bench\"}")
+                .replaceFirst(".*\"TableId\":\"([^\"]*).*", "$1")
+                .replace("-", "");
+        String reads =
+            "SELECT sum(seq_scan + idx_scan) FROM pg_stat_user_tables WHERE relname LIKE 't_"
+                + id
+                + "%'";
+        TimeUnit.SECONDS.sleep(SETTLING_SECONDS);
+        long before = postgres.queryLong(reads);
+        TimeUnit.SECONDS.sleep(RUN_SECONDS);
+        long idle = postgres.queryLong(reads) - before;
+        report.record(
+            "Reads of the idle table: %d, after %d before (goal 0)".formatted(idle, before),
+            idle == 0 && delayNanos.size() == 1);
+      }
+    } finally {
+      function.stop(0);
+    }
+  }
+
+  private void createTrigger(ServerProcess server, HttpServer function) throws Exception {
+    BenchTable.createTable(server.client());
+    new ChangeLogBenchmark(report, server.client(), "").setStream(true);
+    server
+        .shell()
+        .run(
+            "trigger:create",
+            "bench",
+            "--url",
+            "http://127.0.0.1:" + function.getAddress().getPort());
+  }
+
+  private void write(ServerProcess server, int seconds) throws Exception {
+    try (PacedPuts puts =
+        new PacedPuts(
+            server.client().endpoint(), CONNECTIONS, RATE, ChangeLogBenchmark::timedPut)) {
+      TimeUnit.SECONDS.sleep(seconds);
+      puts.throwIfFailed();
+      report.line("sustained %,.0f puts/s", puts.rate());
+    }
+  }
+
+  private HttpServer startFunction() throws IOException {
+    HttpServer function =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    function.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String event =
+                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            long now = System.nanoTime();
+            ChangeLogBenchmark.SENT
+                .matcher(event)
+                .results()
+                .forEach(sent -> delayNanos.add(now - Long.parseLong(sent.group(1))));
+            exchange.sendResponseHeaders(200, -1);
+          }
+        });
+    function.start();
+    return function;
+  }
+}

@@ -1,0 +1,152 @@
+package io.stillpoint.system.kill;
+
+import static io.stillpoint.system.kill.Workloads.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stillpoint.system.AdminClient;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+
+/** Starts servers with {@code --seed} and {@code --dev}. */
+@Tag("DEV-1")
+class DevelopmentIT {
+  static final String TABLE =
+      json(
+          "{'BillingMode':'PAY_PER_REQUEST','AttributeDefinitions':[{'AttributeName':'id','AttributeType':'S'}],'KeySchema':[{'AttributeName':'id','KeyType':'HASH'}],'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'NEW_IMAGE'}}");
+
+  private static final String DIGITS = "12345678901234567890123456789012345678";
+  private static final Map<String, Object> KEY = Map.of("id", Map.of("S", "a"));
+
+  @TempDir Path seed;
+  @TempDir Path data;
+  private String console;
+  private String session = "";
+
+  @BeforeEach
+  void writeSeed() throws IOException {
+    Files.writeString(seed.resolve("Orders.table.json"), TABLE);
+    Files.writeString(
+        seed.resolve("Orders.json"), json("[{'id':'a','n':" + DIGITS + ",'old':[true]}]"));
+  }
+
+  @Test
+  void leavesNoPartialTableAndKeepsExistingOnes() throws Exception {
+    String[] options = {"-dbPath", data.toString(), "-sharedDb", "--seed", seed.toString()};
+    Files.writeString(seed.resolve("Users.table.json"), TABLE);
+    Files.writeString(seed.resolve("Users.csv"), "id,name\nstale,Ada\n,Bob\n");
+    assertContains(
+        "Users.csv, line 3",
+        assertThrows(AssertionError.class, () -> ServerProcess.startWith(options)).getMessage());
+
+    Files.writeString(seed.resolve("Users.csv"), "id,name\nb,Bob\n");
+    Files.writeString(seed.resolve("Orders.json"), "[]");
+    try (ServerProcess server = ServerProcess.startWith(options);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      assertEquals("b", onlyItem(sdk, "Users").get("id").s());
+      assertContains("--dev", server.shell("dev:reset"));
+      signIn(
+          server, AdminClient.parse(server.command("console:token --json")).get("token").asText());
+      assertContains("--edit-items", post("items/delete", Map.of("key", KEY)).toString());
+      signIn(
+          server,
+          AdminClient.parse(
+                  server.command("operator:create ada --role administrator --edit-items --json"))
+              .get("token")
+              .asText());
+      assertContains(DIGITS, post("items/open", Map.of("key", KEY)).toString());
+    }
+  }
+
+  @Test
+  @Tag("DEV-2")
+  void editsItemsAndResetsToSeed() throws Exception {
+    try (ServerProcess server = ServerProcess.startWith("--dev", "--seed", seed.toString());
+        DynamoDbClient sdk = Workloads.connect(server);
+        TestFunction function = new TestFunction()) {
+      var seeded = onlyItem(sdk, "Orders");
+      signIn(server, server.awaitOutput("#sign-in=(\\S+)"));
+      String edited =
+          json("{'id':{'S':'a'},'n':{'N':'" + DIGITS + "'},'set':{'NS':['0." + DIGITS + "']}}");
+      assertContains("exists", post("items/add", Map.of("item", edited)).toString());
+
+      Map<String, Object> stale = edit(edited);
+      sdk.executeStatement(
+          update -> update.statement("UPDATE Orders SET added = 1 WHERE id = 'a'"));
+      assertContains("has been changed", post("items/replace", stale).toString());
+      assertContains("has been changed", post("items/delete", stale).toString());
+      assertContains(
+          "key cannot be changed",
+          post("items/replace", edit(json("{'id':{'S':'b'}}"))).toString());
+      assertEquals("{}", post("items/replace", edit(edited)).toString());
+      assertEquals("{}", post("items/replace", edit(edited)).toString());
+      assertEquals(edited, post("items/open", Map.of("key", KEY)).get("item").asText());
+      assertEquals("{}", post("items/delete", edit("")).toString());
+      String audit = Files.readString(server.data().resolve("log/audit.log"));
+      assertTrue(
+          audit.matches("(?s).*developer[^\n]*DeleteItem[^\n]*done.*") && !audit.contains(DIGITS),
+          audit);
+
+      sdk.updateTable(
+          table ->
+              table.tableName("Orders").sseSpecification(encryption -> encryption.enabled(true)));
+      server.command("trigger:create Orders --url " + function.url() + "; dev:reset");
+      assertEquals(seeded, onlyItem(sdk, "Orders"));
+      sdk.executeStatement(update -> update.statement("UPDATE Orders SET n = 5 WHERE id = 'a'"));
+      await("the trigger", () -> function.processed.contains(5L));
+      server.stop();
+    }
+  }
+
+  private Map<String, Object> edit(String item) throws Exception {
+    return Map.of(
+        "key", KEY, "item", item, "version", post("items/open", Map.of("key", KEY)).get("version"));
+  }
+
+  private void signIn(ServerProcess server, String token) throws Exception {
+    console = server.awaitOutput("  console +(\\S+)");
+    session = post("sign-in", Map.of("token", token)).get("secret").asText();
+  }
+
+  private JsonNode post(String path, Map<String, Object> members) throws Exception {
+    Map<String, Object> body = new HashMap<>(members);
+    body.putAll(Map.of("account", "000000000000", "table", "Orders"));
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(console + "/api/" + path))
+            .headers("Content-Type", "application/json", "Authorization", "Bearer " + session)
+            .POST(HttpRequest.BodyPublishers.ofString(new ObjectMapper().writeValueAsString(body)))
+            .build();
+    return AdminClient.parse(
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body());
+  }
+
+  private static Map<String, AttributeValue> onlyItem(DynamoDbClient sdk, String table) {
+    var items = sdk.scan(scan -> scan.tableName(table)).items();
+    assertEquals(1, items.size());
+    return items.get(0);
+  }
+
+  private static String json(String text) {
+    return text.replace('\'', '"');
+  }
+
+  private static void assertContains(String expected, String actual) {
+    assertTrue(actual.contains(expected), actual);
+  }
+}

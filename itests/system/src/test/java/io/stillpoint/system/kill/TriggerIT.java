@@ -1,0 +1,167 @@
+package io.stillpoint.system.kill;
+
+import static io.stillpoint.system.kill.Workloads.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.system.AdminClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+
+/** Runs triggers on real servers against a function on loopback. */
+@Tag("DEV-3")
+class TriggerIT {
+  @TempDir Path folder;
+  private TestFunction function;
+  private long written;
+
+  @BeforeEach
+  void startFunction() throws IOException {
+    function = new TestFunction();
+  }
+
+  @AfterEach
+  void stopFunction() {
+    function.close();
+  }
+
+  @Test
+  @Tag("kills")
+  void missesNothingAcrossKillSwapAndOutage() throws Exception {
+    try (TestDeployment deployment = new TestDeployment(folder)) {
+      ServerProcess owner = deployment.join();
+      createTable(owner, "Orders");
+      owner.command(
+          "instance:add other --backend postgres user=postgres database="
+              + deployment.vendorDatabase
+              + " "
+              + deployment.vendorAccess());
+      create(owner, "--batch-size 7 --secret file:" + folder.resolve("password"));
+      ServerProcess other = deployment.join();
+      write(other, 50);
+      awaitAll();
+      assertEquals("Bearer " + TestDeployment.SECRET, function.authorization);
+
+      other.command("swap:start Orders --to other");
+      write(other, 200);
+      other.command("swap:status Orders --wait");
+      function.down = true;
+      write(owner, 50);
+      await("a warning", () -> other.shell("health:check").contains("Cannot reach the function"));
+      owner.kill();
+      function.down = false;
+      write(other, 50);
+      awaitAll();
+      assertTrue(function.processed.size() <= written + 7, "more than one event was repeated");
+
+      String operator =
+          AdminClient.parse(
+                  other.command("operator:create ada --role administrator --read-items --json"))
+              .get("token")
+              .asText();
+      assertTrue(
+          deployment
+              .remote(
+                  1, operator, "trigger:create Orders --url http://127.0.0.2/ --secret env:HOME")
+              .contains("remote.NAME="));
+    }
+  }
+
+  @Test
+  void blocksOnFailingRecordUnlessThereIsDeadLetterTable() throws Exception {
+    try (ServerProcess server = ServerProcess.start(folder);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      createTable(server, "Orders");
+      createTable(server, "Failed");
+      function.poison.add(3L);
+      write(server, 6);
+      String blocked = create(server, "--starting-position trim-horizon");
+      await("a warning", () -> server.shell("health:check").contains("has failed on record"));
+      assertEquals(List.of(1L, 2L), function.distinct());
+
+      server.command("trigger:delete " + blocked);
+      create(server, "--starting-position trim-horizon --dead-letter-table Failed --retries 1");
+      write(server, 1);
+      sdk.deleteTable(table -> table.tableName("Orders"));
+      await("the end", () -> server.command("trigger:list").contains("stream has ended"));
+      assertEquals(List.of(1L, 2L, 4L, 5L, 6L, 7L), function.distinct());
+      var letters = sdk.scan(scan -> scan.tableName("Failed")).items();
+      assertEquals(
+          List.of("3"),
+          letters.stream()
+              .map(
+                  item ->
+                      AdminClient.parse(item.get("event").s())
+                          .at("/Records/0/dynamodb/NewImage/n/N")
+                          .asText())
+              .toList());
+    }
+  }
+
+  @Test
+  void refusesTargetThatWasChangedInTheDatabase() throws Exception {
+    try (TestDeployment deployment = new TestDeployment(folder)) {
+      ServerProcess server = deployment.join();
+      createTable(server, "Orders");
+      create(server, "");
+      server.stop();
+      TestServer.execute(
+          deployment.home,
+          "UPDATE stillpoint.jobs SET payload = convert_to(replace(convert_from(payload, 'UTF8'), '127.0.0.1', 'localhost'), 'UTF8') WHERE queue = 'trigger'");
+      server.start();
+      write(server, 1);
+      await("the refusal", () -> server.command("trigger:list").contains("after it was signed"));
+      assertEquals(List.of(), function.processed);
+    }
+  }
+
+  private void createTable(ServerProcess server, String name) throws Exception {
+    Path definition = Files.writeString(folder.resolve("table.json"), DevelopmentIT.TABLE);
+    server.command(
+        "table:import "
+            + name
+            + " "
+            + Files.writeString(folder.resolve("none.json"), "[]")
+            + " --definition "
+            + definition);
+  }
+
+  private String create(ServerProcess server, String options) throws Exception {
+    return AdminClient.parse(
+            server.command("trigger:create Orders --json --url " + function.url() + " " + options))
+        .get("id")
+        .asText();
+  }
+
+  /** Gives one item the next values. */
+  private void write(ServerProcess server, int times) {
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
+      for (int i = 0; i < times; i++) {
+        var item =
+            Map.of(
+                "id",
+                AttributeValue.fromS("a"),
+                "n",
+                AttributeValue.fromN(Long.toString(++written)));
+        sdk.putItem(put -> put.tableName("Orders").item(item));
+      }
+    }
+  }
+
+  private void awaitAll() throws Exception {
+    await("the last record", () -> function.processed.contains(written));
+    assertEquals(LongStream.rangeClosed(1, written).boxed().toList(), function.distinct());
+  }
+}

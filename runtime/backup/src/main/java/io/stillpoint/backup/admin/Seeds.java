@@ -1,0 +1,32 @@
+package io.stillpoint.backup.admin;
+
+import io.stillpoint.engine.admin.AdminException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Fills a server with the tables of a folder (DEV-1). Methods block and throw {@link
+ * AdminException}. Thread-safe.
+ *
+ * <p>The launcher cannot load this interface, and calls its methods by their names.
+ */
+@org.osgi.annotation.versioning.ProviderType
+public interface Seeds {
+  /**
+   * Creates the tables of a folder in the default account, except those that exist. Each has all
+   * its items or, after a failure, does not exist.
+   *
+   * @param folder an absolute path
+   * @return a sentence about each table
+   */
+  List<String> load(Path folder);
+
+  /**
+   * Deletes all tables with their streams, and loads the folder of {@code --seed} again, if any.
+   * Refused without {@code --dev}.
+   */
+  List<String> reset();
+
+  /** Returns whether a reset would leave something that clients can see, such as a backup. */
+  boolean hasLastingState();
+}

@@ -1,0 +1,180 @@
+package io.stillpoint.backup.files;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.protocol.json.Json;
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.protocol.model.ImportTable;
+import io.stillpoint.protocol.model.StoredItem;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the JSON that developers have at hand: a sequence of items, an array of them, or the
+ * output of {@code aws dynamodb scan}.
+ *
+ * <p>An item may be plain JSON or DynamoDB JSON, bare or within {@code {"Item":...}}. Its partition
+ * key tells which, because every item has one and it is never a map.
+ */
+final class AnyJsonParser implements ItemParser {
+  private static final Bytes BYTE_ORDER_MARK = Bytes.utf8("\uFEFF");
+  private static final String ITEMS = "Items";
+  private static final Set<String> OTHER_SCAN_MEMBERS =
+      Set.of(
+          "Count",
+          "ScannedCount",
+          "ConsumedCapacity",
+          "LastEvaluatedKey",
+          "NextToken",
+          "ResponseMetadata",
+          "$metadata");
+
+  private final JsonSplitter json;
+  private final String partitionKey;
+  private final boolean scanOutput;
+
+  /** Whether an array of items is open. */
+  private boolean inArray;
+
+  AnyJsonParser(InputStream in, String partitionKey) throws IOException {
+    this.partitionKey = partitionKey;
+    BufferedInputStream buffered = new BufferedInputStream(in);
+    buffered.mark(BYTE_ORDER_MARK.length());
+    if (!Bytes.wrap(buffered.readNBytes(BYTE_ORDER_MARK.length())).equals(BYTE_ORDER_MARK)) {
+      buffered.reset();
+    }
+    buffered.mark(2 * MAX_LINE_BYTES);
+    List<String> members = firstMembers(buffered);
+    buffered.reset();
+    buffered.mark(0);
+    scanOutput = members.contains(ITEMS) && !members.contains(partitionKey);
+    json = new JsonSplitter(buffered);
+  }
+
+  /** Returns the names in the file's first object, for as far as that could be an item. */
+  private static List<String> firstMembers(InputStream in) throws IOException {
+    CountingStream limited = new CountingStream(in);
+    limited.limitItemTo(MAX_LINE_BYTES);
+    JsonSplitter preview = new JsonSplitter(limited);
+    List<String> names = new ArrayList<>();
+    try {
+      preview.expect('{');
+      do {
+        names.add(preview.name());
+        preview.value();
+      } while (preview.skip(','));
+    } catch (IllegalArgumentException e) {
+      // It is an array, or too long for an item. Otherwise the real pass reports the fault.
+    }
+    return names;
+  }
+
+  @Override
+  public @Nullable Supplier<StoredItem> next() throws IOException {
+    if (!moveToItem()) {
+      return null;
+    }
+    Bytes text = json.value();
+    return () -> decode(JsonFields.parseItem(text).object());
+  }
+
+  /** Consumes all that precedes the next item. Returns false at the end of the file. */
+  private boolean moveToItem() throws IOException {
+    if (inArray) {
+      if (json.peek() != ']') {
+        json.expect(',');
+        return true;
+      }
+      closeArray();
+    }
+    while (json.peek() != JsonSplitter.END) {
+      if (!scanOutput && json.peek() != '[') {
+        return true;
+      }
+      openArray();
+      if (json.peek() != ']') {
+        return true;
+      }
+      closeArray();
+    }
+    return false;
+  }
+
+  private void openArray() throws IOException {
+    if (scanOutput) {
+      json.expect('{');
+      for (String name = json.name(); !name.equals(ITEMS); name = json.name()) {
+        skipScanMember(name);
+        json.expect(',');
+      }
+    }
+    json.expect('[');
+    inArray = true;
+  }
+
+  private void closeArray() throws IOException {
+    json.expect(']');
+    inArray = false;
+    if (scanOutput) {
+      while (json.skip(',')) {
+        skipScanMember(json.name());
+      }
+      json.expect('}');
+    }
+  }
+
+  private void skipScanMember(String name) throws IOException {
+    if (!OTHER_SCAN_MEMBERS.contains(name)) {
+      throw new IllegalArgumentException(
+          "this is neither the output of a scan, nor an item with the key " + partitionKey);
+    }
+    json.value();
+  }
+
+  private StoredItem decode(Json.Obj object) {
+    Json.Obj item = isWrapper(object) ? new JsonFields(object).child("Item").object() : object;
+    Json.Obj typed = item.get(partitionKey) instanceof Json.Obj ? item : withTypes(item);
+    return StoredItem.of(ImportTable.item(new Json.Obj(Map.of("Item", typed))));
+  }
+
+  /** The partition key can be named "Item" too. */
+  private boolean isWrapper(Json.Obj object) {
+    return object.get("Item") instanceof Json.Obj inner
+        && (partitionKey.equals("Item")
+            ? inner.get("Item") != null
+            : object.get(partitionKey) == null);
+  }
+
+  private static Json.Obj withTypes(Json.Obj plain) {
+    Map<String, Json> members = new LinkedHashMap<>();
+    plain.members().forEach((name, value) -> members.put(name, withType(value)));
+    return new Json.Obj(members);
+  }
+
+  private static Json withType(Json plain) {
+    if (plain instanceof Json.Obj object) {
+      return new Json.Obj(Map.of("M", withTypes(object)));
+    } else if (plain instanceof Json.Arr array) {
+      return new Json.Obj(
+          Map.of(
+              "L", new Json.Arr(array.elements().stream().map(AnyJsonParser::withType).toList())));
+    } else if (plain instanceof Json.Num number) {
+      return new Json.Obj(Map.of("N", new Json.Str(number.text())));
+    } else if (plain instanceof Json.Null) {
+      return new Json.Obj(Map.of("NULL", Json.Bool.TRUE));
+    }
+    return new Json.Obj(Map.of(plain instanceof Json.Bool ? "BOOL" : "S", plain));
+  }
+
+  @Override
+  public long line() {
+    return json.line();
+  }
+}

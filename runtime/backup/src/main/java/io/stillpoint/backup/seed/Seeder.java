@@ -1,0 +1,213 @@
+package io.stillpoint.backup.seed;
+
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupService;
+import io.stillpoint.backup.admin.Backups;
+import io.stillpoint.backup.admin.Seeds;
+import io.stillpoint.engine.admin.AccessKeys;
+import io.stillpoint.engine.admin.AdminErrors;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobSummary;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.catalog.TableInfo;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.dynamodb.LocalClient;
+import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.request.RequestHandler;
+import io.stillpoint.engine.request.Role;
+import io.stillpoint.format.table.TableStatus;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.model.TableRef;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.Development;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Implements {@link Seeds}. */
+@Component
+public final class Seeder implements Seeds {
+  private static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final BundleContext context;
+  private final FeatureHost host;
+  private final TableOperations tables;
+  private final BackupService service;
+  private final Backups backups;
+  private final Jobs jobs;
+  private final AccessKeys keys;
+  private final RequestHandler requests;
+
+  @Activate
+  public Seeder(
+      BundleContext context,
+      @Reference FeatureHost host,
+      @Reference TableOperations tables,
+      @Reference BackupService service,
+      @Reference Backups backups,
+      @Reference Jobs jobs,
+      @Reference AccessKeys keys,
+      @Reference RequestHandler requests) {
+    this.context = context;
+    this.host = host;
+    this.tables = tables;
+    this.service = service;
+    this.backups = backups;
+    this.jobs = jobs;
+    this.keys = keys;
+    this.requests = requests;
+  }
+
+  private static <T> T run(Supplier<T> command) {
+    return AdminErrors.translate("table:list", command);
+  }
+
+  @Override
+  public synchronized List<String> load(Path folder) {
+    return loadAll(SeedTable.readAll(folder));
+  }
+
+  private List<String> loadAll(List<SeedTable> seed) {
+    return run(() -> seed.stream().map(this::loadTable).toList());
+  }
+
+  private String loadTable(SeedTable table) {
+    // An earlier start may have been interrupted, and the table's instance may still be connecting.
+    service
+        .jobs()
+        .active(
+            job ->
+                job.kind() == BackupJob.Kind.IMPORT
+                    && job.table().account().equals(ACCOUNT)
+                    && job.table().name().equals(table.name()))
+        .forEach(job -> jobs.await(job.id(), running -> true));
+    if (awaitSettled(table.name())) {
+      return "Kept the existing table '" + table.name() + "'.";
+    }
+    retry(() -> host.backendOf(tables.place(table.name(), null, TableData.defaultDeadline())));
+    if (table.items().isEmpty()) {
+      tables.createTable(ACCOUNT, table.request(), TableData.defaultDeadline());
+      awaitSettled(table.name());
+      return "Created the empty table '" + table.name() + "'.";
+    }
+    String id =
+        backups.importTable(
+            new Backups.ImportRequest(
+                ACCOUNT, table.name(), table.items().get(), table.definition(), null, null));
+    JobSummary job = jobs.await(id, running -> true);
+    if (job.stage() != JobState.Stage.COMPLETED) {
+      awaitSettled(table.name());
+      throw new AdminException("Table '" + table.name() + "' was not created: " + job.problem());
+    }
+    return String.format(
+        Locale.ROOT, "Loaded %,d items into '%s'.", job.progress().done(), table.name());
+  }
+
+  /** Waits while a table is being created or deleted, and returns whether it exists. */
+  private boolean awaitSettled(String name) {
+    return retry(
+        () -> {
+          Optional<TableStatus> status =
+              tables
+                  .findIfPresent(ACCOUNT, TableRef.of(name), TableData.defaultDeadline())
+                  .map(TableInfo::status);
+          if (status
+              .filter(Set.of(TableStatus.CREATING, TableStatus.DELETING)::contains)
+              .isPresent()) {
+            throw new TransientException("Table '" + name + "' is still " + status.get() + ".");
+          }
+          return status.isPresent();
+        });
+  }
+
+  @Override
+  public synchronized List<String> reset() {
+    if (!Development.isEnabled(context::getProperty) || !keys.list().isEmpty() || host.isShared()) {
+      throw new AdminException(
+          "Only a lone server with --dev and without access keys can be reset. Nothing was changed.");
+    }
+    String folder = context.getProperty(Development.SEED);
+    List<SeedTable> seed = folder == null ? List.of() : SeedTable.readAll(Path.of(folder));
+    return run(
+        () -> {
+          for (TableRegistration table : host.registrations()) {
+            retry(() -> delete(table));
+            awaitSettled(table.name());
+          }
+          host.discardDeletedStreams();
+          return loadAll(seed);
+        });
+  }
+
+  /** Returns false if the table is gone or going already. */
+  private boolean delete(TableRegistration row) {
+    TableInfo table =
+        tables
+            .findIfPresent(row.account(), TableRef.of(row.name()), TableData.defaultDeadline())
+            .orElse(null);
+    if (table == null || table.status() == TableStatus.DELETING) {
+      return false;
+    } else if (table.definition().swap() != null || table.definition().isMigrating()) {
+      throw new AdminException(
+          "The reset has stopped at table '"
+              + row.name()
+              + "'. End its swap or migration, and repeat the command.");
+    }
+    LocalClient client = LocalClient.of(requests, row.account(), "reset", Role.ADMIN, "");
+    if (table.definition().deletionProtection()) {
+      client.send(
+          "UpdateTable",
+          LocalClient.request(row.name())
+              .member("DeletionProtectionEnabled", false)
+              .endObject()
+              .toBytes());
+    }
+    client.send("DeleteTable", LocalClient.request(row.name()).endObject().toBytes());
+    return true;
+  }
+
+  /** Repeats an action for as long as its table is in use or unavailable. */
+  private static <T> T retry(Supplier<T> action) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    for (int retries = 0; ; retries++) {
+      try {
+        return action.get();
+      } catch (TransientException | ServiceException e) {
+        boolean lasting =
+            e instanceof ServiceException error
+                && error.type().status() < 500
+                && error.type() != ErrorType.RESOURCE_IN_USE;
+        if (lasting || deadline.hasPassed() || !Wait.pause(BACKOFF.delay(retries))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean hasLastingState() {
+    return run(
+        () ->
+            service.jobs().all().stream().anyMatch(job -> job.get(BackupJob.Parameter.PATH) == null)
+                || !service.continuous().status().isEmpty()
+                || !service.stores().store().folders("").isEmpty());
+  }
+}

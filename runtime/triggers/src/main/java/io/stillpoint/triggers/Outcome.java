@@ -1,0 +1,87 @@
+package io.stillpoint.triggers;
+
+import io.stillpoint.protocol.json.JsonFields;
+import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.triggers.admin.Triggers.Definition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/** What has become of an event. A reason never quotes the response, which may hold item data. */
+sealed interface Outcome {
+  /** The function has processed every record. */
+  record Processed() implements Outcome {}
+
+  /**
+   * The function has failed.
+   *
+   * @param processed the number of records before the first that it may not have processed
+   */
+  record Failed(int processed, String reason) implements Outcome {}
+
+  /** The event has not reached a function, so no record is to blame. */
+  record Unreachable(String reason) implements Outcome {}
+
+  /** Posts an event. Blocks. */
+  static Outcome of(FunctionTransport transport, Definition target, Event event) {
+    try {
+      return of(transport.post(target, event.json()), event.sequenceNumbers());
+    } catch (TimeoutException e) {
+      return new Failed(0, "it took over " + target.timeout().toSeconds() + " s");
+    } catch (IOException | RuntimeException e) {
+      return new Unreachable(Failures.message(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Unreachable("the call was interrupted");
+    }
+  }
+
+  /** Interprets a response of Lambda's Invoke API, of an emulator, or of a plain web service. */
+  static Outcome of(FunctionTransport.Reply reply, List<String> sequenceNumbers) {
+    String status = "it responded with status " + reply.status();
+    if (reply.functionError()) {
+      return new Failed(0, "it reported an error");
+    } else if (Set.of(400, 413, 422, 500).contains(reply.status())) {
+      return new Failed(0, status);
+    } else if (reply.status() / 100 != 2) {
+      return new Unreachable(status);
+    }
+    String body = reply.body().utf8().strip();
+    // Amazon's Runtime Interface Emulator reports timeouts and errors only in the body.
+    if (body.startsWith("Task timed out")) {
+      return new Failed(0, "it timed out");
+    }
+    try {
+      return body.startsWith("{")
+          ? ofResult(JsonFields.parse(reply.body()), sequenceNumbers)
+          : new Processed();
+    } catch (IllegalArgumentException e) {
+      return new Failed(0, "its result is malformed");
+    }
+  }
+
+  /**
+   * Follows the Lambda Developer Guide, "Configuring partial batch response with DynamoDB and
+   * Lambda".
+   */
+  private static Outcome ofResult(JsonFields result, List<String> sequenceNumbers) {
+    if (result.object().get("errorType") != null || result.object().get("errorMessage") != null) {
+      return new Failed(0, "it reported an error");
+    } else if (result.object().get("batchItemFailures") == null) {
+      return new Processed();
+    }
+    Set<String> failed =
+        result.children("batchItemFailures").stream()
+            .map(failure -> failure.text("itemIdentifier"))
+            .collect(Collectors.toSet());
+    if (!Set.copyOf(sequenceNumbers).containsAll(failed)) {
+      return new Failed(
+          0, "batchItemFailures names something other than a record's SequenceNumber");
+    }
+    int processed =
+        (int) sequenceNumbers.stream().takeWhile(number -> !failed.contains(number)).count();
+    return failed.isEmpty() ? new Processed() : new Failed(processed, "batchItemFailures names it");
+  }
+}

@@ -1,0 +1,77 @@
+package io.stillpoint.triggers;
+
+import static io.stillpoint.engine.codec.FieldType.INT;
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
+
+import io.stillpoint.engine.changelog.Bookmark;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.triggers.admin.Triggers.State;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a trigger has come in one shard.
+ *
+ * @param next the place before which every record was delivered or is a dead letter
+ * @param waitingSince the time of the record at that place, or null if none has been read
+ * @param problem why the shard is RETRYING or at a GAP; otherwise empty
+ */
+record ShardState(
+    State state,
+    Bookmark next,
+    @Nullable Instant waitingSince,
+    long delivered,
+    long deadLetters,
+    String problem) {
+  static final Layout<Bookmark> BOOKMARK =
+      fields ->
+          new Bookmark(
+              fields.required("position", LONG, Bookmark::position),
+              fields.required("nonce", INT, Bookmark::nonce));
+
+  private static final Layout<ShardState> LAYOUT =
+      fields ->
+          new ShardState(
+              fields.required("state", enumOf(State.class), ShardState::state),
+              fields.inline(BOOKMARK, ShardState::next),
+              fields.optional("waitingSince", ISO_TIME, ShardState::waitingSince),
+              fields.required("delivered", LONG, ShardState::delivered),
+              fields.required("deadLetters", LONG, ShardState::deadLetters),
+              fields.required("problem", TEXT, ShardState::problem));
+
+  static final RecordCodec<List<ShardState>> CHECKPOINT =
+      RecordCodec.json(
+          "trigger checkpoint",
+          fields -> fields.required("shards", listOf(objectOf(LAYOUT)), shards -> shards));
+
+  static ShardState startingAt(Bookmark start) {
+    return new ShardState(State.FOLLOWING, start, null, 0, 0, "");
+  }
+
+  ShardState movedTo(Bookmark place) {
+    return new ShardState(State.FOLLOWING, place, null, delivered, deadLetters, "");
+  }
+
+  ShardState afterDelivery(Bookmark end, int records) {
+    return new ShardState(State.FOLLOWING, end, null, delivered + records, deadLetters, "");
+  }
+
+  ShardState afterDeadLetter(Bookmark end) {
+    return new ShardState(State.FOLLOWING, end, null, delivered, deadLetters + 1, "");
+  }
+
+  ShardState withWaitingSince(Instant time) {
+    return new ShardState(state, next, time, delivered, deadLetters, problem);
+  }
+
+  ShardState in(State newState, String reason) {
+    return new ShardState(newState, next, waitingSince, delivered, deadLetters, reason);
+  }
+}

@@ -1,0 +1,123 @@
+package io.stillpoint.triggers;
+
+import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.job.JobDeclinedException;
+import io.stillpoint.engine.job.JobHandler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Runs one trigger. An event is read in one step and sent in the next. In between, the runner saves
+ * the checkpoint and confirms that this server still owns the job. A takeover therefore repeats one
+ * event of each shard at most.
+ */
+final class TriggerHandler implements JobHandler {
+  /** Writes and replies end this wait. It only has to be well within the lease. */
+  private static final Duration IDLE_WAIT = Duration.ofSeconds(2);
+
+  private static final Duration STEP_DURATION = Duration.ofSeconds(1);
+
+  /** After so many, another server may have more luck. */
+  private static final int MAX_FAILED_READS = 6;
+
+  private final TriggerContext context;
+  private final Job job;
+  private final Trigger trigger;
+  private final Runnable wakeUp;
+  private final Runnable onWrite;
+  private final AtomicBoolean written = new AtomicBoolean();
+  private final List<ShardDelivery> shards = new ArrayList<>();
+  private List<ShardState> saved;
+  private boolean verified;
+  private int nextShard;
+
+  /**
+   * Creates a handler.
+   *
+   * @param wakeUp has the runner call {@link #step} soon
+   */
+  TriggerHandler(TriggerContext context, Job job, Runnable wakeUp) {
+    this.context = context;
+    this.job = job;
+    this.wakeUp = wakeUp;
+    trigger = Trigger.of(job);
+    saved = trigger.shardsAt(job.progress());
+    for (ShardState state : saved) {
+      shards.add(new ShardDelivery(context, trigger, shards.size(), state));
+    }
+    onWrite =
+        () -> {
+          written.set(true);
+          wakeUp.run();
+        };
+    context.signals().add(trigger.table(), onWrite);
+  }
+
+  @Override
+  public Step step() {
+    requireSigned();
+    shards.forEach(shard -> shard.send(wakeUp));
+    if (written.getAndSet(false) || !context.signals().covers(trigger.table())) {
+      shards.forEach(ShardDelivery::onWrite);
+    }
+    advanceShards();
+    List<ShardState> states = shards.stream().map(ShardDelivery::state).toList();
+    if (!states.equals(saved) || shards.stream().anyMatch(ShardDelivery::isReady)) {
+      saved = states;
+      return new Step.More(ShardState.CHECKPOINT.encode(states));
+    }
+    declineIfUnreadable();
+    Stream<Duration> waits = shards.stream().flatMap(shard -> shard.dueIn().stream());
+    return new Step.Queued(
+        waits.reduce(IDLE_WAIT, BinaryOperator.minBy(Comparator.naturalOrder())));
+  }
+
+  /**
+   * Ends early on a slow database, because the reads of all shards together could outlast the
+   * lease.
+   */
+  private void advanceShards() {
+    Deadline slow = Deadline.after(STEP_DURATION);
+    for (int i = 0; i < shards.size(); i++) {
+      shards.get(nextShard).advance();
+      nextShard = (nextShard + 1) % shards.size();
+      if (slow.hasPassed()) {
+        wakeUp.run();
+        return;
+      }
+    }
+  }
+
+  private void requireSigned() {
+    if (!verified) {
+      Optional<String> problem =
+          context.signer().findProblem(Trigger.sensitive(job.id(), job.payload()));
+      if (problem.isPresent()) {
+        throw new JobDeclinedException(problem.get());
+      }
+      verified = true;
+    }
+  }
+
+  private void declineIfUnreadable() {
+    for (ShardDelivery shard : shards) {
+      if (shard.failedReads() >= MAX_FAILED_READS
+          && shards.stream().noneMatch(ShardDelivery::isCalling)) {
+        throw new JobDeclinedException(shard.state().problem());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    context.signals().remove(trigger.table(), onWrite);
+    shards.forEach(ShardDelivery::close);
+  }
+}

@@ -1,0 +1,96 @@
+package io.stillpoint.triggers.admin;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.JobState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Manages the stream triggers of all accounts (DEV-3). Methods block and throw {@link
+ * AdminException}. Thread-safe.
+ */
+@ProviderType
+public interface Triggers {
+  /**
+   * What an operator defines. No component is null.
+   *
+   * @param url receives each event as a POST request
+   * @param secret a reference to the bearer token of those requests, or empty
+   * @param batchSize the most records in an event, from 1 to 10,000
+   * @param timeout how long the function may take for an event; at most 15 minutes
+   * @param deadLetterTable the account's table for records that keep failing; empty to retry
+   *     forever
+   * @param retries how often a record is sent again before it goes to that table
+   */
+  record Definition(
+      String account,
+      String table,
+      String url,
+      String secret,
+      int batchSize,
+      Duration timeout,
+      String deadLetterTable,
+      int retries) {}
+
+  /** Where in its stream a trigger begins. */
+  sealed interface Start {
+    /** After the writes that have been acknowledged. */
+    record Latest() implements Start {}
+
+    /** At the oldest record that the stream has. */
+    record TrimHorizon() implements Start {}
+
+    record AtTime(Instant time) implements Start {}
+  }
+
+  /**
+   * What a shard is doing. A trigger has the last of its shards' states in this order. The names
+   * are stored.
+   */
+  enum State implements JobState {
+    /** The stream was disabled or its table deleted, and all its records were delivered. */
+    ENDED,
+    FOLLOWING,
+    RETRYING,
+    /**
+     * Records have expired or were rolled back. Nothing is delivered until {@link
+     * Triggers#acceptGap}.
+     */
+    GAP;
+
+    @Override
+    public Stage stage() {
+      return this == ENDED || this == GAP ? Stage.HALTED : Stage.CONTINUOUS;
+    }
+  }
+
+  /**
+   * A trigger as of its last checkpoint.
+   *
+   * @param id also that of its job
+   * @param lag the age of the oldest record that has been read but not delivered; zero without one
+   * @param problem what an operator should know, or empty
+   */
+  record Summary(
+      String id,
+      Definition definition,
+      State state,
+      long delivered,
+      long deadLetters,
+      Duration lag,
+      String problem) {}
+
+  /** Creates a trigger on a table's enabled stream, and returns its ID. */
+  String create(Definition definition, Start start);
+
+  /** Returns all triggers, oldest first. */
+  List<Summary> list();
+
+  /** Ends a trigger. An event that is on its way may still arrive. */
+  void delete(String id);
+
+  /** Lets the shards that have stopped at a gap continue with their oldest records. */
+  void acceptGap(String id);
+}

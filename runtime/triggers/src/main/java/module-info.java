@@ -1,0 +1,18 @@
+/** Posts the records of streams to Lambda handlers. */
+@org.jspecify.annotations.NullMarked
+module io.stillpoint.triggers {
+  requires transitive io.stillpoint.engine;
+  requires io.stillpoint.format;
+  requires io.stillpoint.protocol;
+  requires io.stillpoint.support;
+  requires java.net.http;
+  requires org.apache.felix.healthcheck.api;
+  requires org.slf4j;
+  requires static org.apache.felix.framework;
+  requires static org.jspecify;
+  requires static org.osgi.annotation.bundle;
+  requires static org.osgi.annotation.versioning;
+  requires static org.osgi.service.component.annotations;
+
+  exports io.stillpoint.triggers.admin;
+}

@@ -1,0 +1,56 @@
+package io.stillpoint.triggers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.stillpoint.api.bytes.Bytes;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("DEV-3")
+class OutcomeTest {
+  private static Outcome of(int status, String body) {
+    return Outcome.of(
+        new FunctionTransport.Reply(status, false, Bytes.utf8(body.replace('\'', '"'))),
+        List.of("1", "2", "3"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "null", "OK", "{}", "{'batchItemFailures':[]}", "{'batchItemFailures':null}"})
+  void acceptsAnyResultWithoutFailures(String body) {
+    assertEquals(new Outcome.Processed(), of(200, body));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'errorType':'E','errorMessage':'m'}",
+        "Task timed out after 3.00 seconds",
+        "{'batchItemF",
+        "{'batchItemFailures':[{'id':'2'}]}",
+        "{'batchItemFailures':[{'itemIdentifier':''}]}",
+        "{'batchItemFailures':[{'itemIdentifier':null}]}"
+      })
+  void failsWholeEvent(String body) {
+    assertEquals(0, ((Outcome.Failed) of(200, body)).processed());
+  }
+
+  @Test
+  void continuesAtFirstReportedFailure() {
+    assertEquals(
+        1,
+        ((Outcome.Failed)
+                of(200, "{'batchItemFailures':[{'itemIdentifier':'3'},{'itemIdentifier':'2'}]}"))
+            .processed());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {302, 401, 404, 429, 502, 503})
+  void blamesNoRecordForAnOutage(int status) {
+    assertInstanceOf(Outcome.Unreachable.class, of(status, ""));
+  }
+}

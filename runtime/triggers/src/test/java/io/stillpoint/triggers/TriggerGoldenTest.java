@@ -1,0 +1,33 @@
+package io.stillpoint.triggers;
+
+import io.stillpoint.engine.changelog.Bookmark;
+import io.stillpoint.engine.codec.Golden;
+import io.stillpoint.triggers.admin.Triggers;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TriggerGoldenTest {
+  @Test
+  void keepsStoredFormats() {
+    Bookmark place = new Bookmark(7, 9);
+    var definition =
+        new Triggers.Definition(
+            Golden.ACCOUNT, "Music", "http://f/", "env:S", 100, Duration.ofMinutes(1), "Failed", 5);
+    Golden.assertSameBytes(
+        "trigger.json",
+        new Trigger(
+            "trigger-1",
+            definition,
+            Golden.TABLE_ID,
+            "us-east-1",
+            "2026-01-01T00:00:00.000",
+            2,
+            place),
+        Trigger.CODEC);
+    Golden.assertSameBytes(
+        "trigger-checkpoint.json",
+        List.of(new ShardState(Triggers.State.RETRYING, place, Golden.day(1), 3, 1, "No.")),
+        ShardState.CHECKPOINT);
+  }
+}
