@@ -37,6 +37,10 @@ final class WebExchange {
   private static final String JSON = "application/json";
   private static final String BEARER = "Bearer ";
   private static final int MAX_BODY_BYTES = 512 * 1024;
+
+  /** Fits 400 KB of binary values, or of text with many escapes. */
+  private static final int MAX_ITEM_BODY_BYTES = 1024 * 1024;
+
   private static final int MAX_ANONYMOUS_BODY_BYTES = 4 * 1024;
   private static final Map<String, String> SECURITY_HEADERS =
       Map.of(
@@ -100,7 +104,7 @@ final class WebExchange {
 
   /** Raises the limit for the body to that of a signed-in operator. */
   void allowLargeBody() {
-    maxBodyBytes = MAX_BODY_BYTES;
+    maxBodyBytes = path().startsWith(ItemRequest.PATH + "/") ? MAX_ITEM_BODY_BYTES : MAX_BODY_BYTES;
   }
 
   /** Skips a body that is too large, so that the handler can still report an expired session. */

@@ -10,6 +10,11 @@ import java.util.Optional;
 
 /** Defects that give wrong data with a green health check. The generator must find each. */
 enum SimulatorMutant {
+  /** A trigger passes over the record that batchItemFailures names. */
+  SKIPPED_FAILURE(
+      new Mutant.Edit(
+          "triggers/ShardDelivery.java", "get(failed.processed() - 1)", "get(failed.processed())")),
+
   /** "Latest" ends at the present, so it lacks the writes that a wrong clock has dated later. */
   LATEST_BY_CLOCK(
       new Mutant.Edit(

@@ -16,6 +16,7 @@ import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.format.table.ChangeLogSettings;
+import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.model.ImportFormat;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,10 +61,16 @@ final class ItemSources {
             .filter(table -> ChangeLogSettings.of(table.definition()).hasRecovery())
             .isPresent();
     TableArchives known = archives.archives(job.table());
-    Optional<RecoveryWindow> window = known.ofTable(id, time);
-    boolean passed =
-        known.windows().stream()
-            .anyMatch(each -> each.table().id().equals(id) && each.earliest().isAfter(time));
+    Optional<RecoveryWindow> last = known.ofTable(id, null);
+    boolean passed = last.filter(window -> window.earliest().isAfter(time)).isPresent();
+    // A table that was deleted before the time has had no later writes.
+    Optional<RecoveryWindow> window =
+        known
+            .ofTable(id, time)
+            .or(
+                () ->
+                    last.filter(
+                        found -> !passed && found.table().status() == TableStatus.DELETING));
     if (window.isEmpty() && (passed || !growing)) {
       throw new BackupException(
           "The archive of table '" + job.table().name() + "' has ended before " + time + ".");
@@ -93,7 +100,7 @@ final class ItemSources {
     // add all its other files.
     boolean useManifests = objects.stream().anyMatch(object -> selectsFolderOf(object, prefix));
     return new ImportReader(
-        bucket, objects, useManifests, formatOf(job), job.table(), /* strict= */ false);
+        bucket, objects, useManifests, formatOf(job), job.table(), /* local= */ false);
   }
 
   /** Returns whether a prefix of an object's key ends before the file name begins. */
@@ -118,7 +125,7 @@ final class ItemSources {
         /* useManifests= */ directory,
         formatOf(job),
         job.table(),
-        /* strict= */ true);
+        /* local= */ true);
   }
 
   private static void requireFiles(List<StoredObject> objects, String location) {

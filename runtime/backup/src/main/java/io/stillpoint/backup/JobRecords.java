@@ -131,6 +131,7 @@ public final class JobRecords {
     return isRunning(table, Set.of(BackupJob.Kind.BACKUP));
   }
 
+  /** Returns whether an export needs a table. One that reads the archive does not count. */
   public boolean isBeingExported(TableId table) {
     return isRunning(table, Set.of(BackupJob.Kind.EXPORT));
   }
@@ -145,6 +146,8 @@ public final class JobRecords {
             job ->
                 job.table().id().equals(table)
                     && kinds.contains(job.kind())
+                    && !(job.kind() == BackupJob.Kind.EXPORT
+                        && job.get(BackupJob.Parameter.TIME) != null)
                     && job.get(BackupJob.Parameter.SCHEDULE) == null)
         .stream()
         .anyMatch(job -> job.status().state() == JobStatus.State.RUNNING);

@@ -22,6 +22,7 @@ import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.model.FileFormat;
@@ -496,6 +497,28 @@ class ImportExportTest extends BackupFixture {
     server.client.ok("ExportTableToPointInTime", EXPORT);
     server.awaitIdle();
     server.awaitAbsent("Music");
+    runImport("Copy", "out/", JSON);
+    assertEquals(items, scan("Copy"));
+  }
+
+  @Test
+  void exportsLastStateOfTableThatIsDeletedBeforeTheExportTime() {
+    server.createTable("Music", 3, 10);
+    String name = "{'TableName':'Music'";
+    server.client.ok(
+        "UpdateContinuousBackups",
+        name + ",'PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}");
+    Waits.await(
+        "the first window",
+        () -> server.client.ok("DescribeContinuousBackups", name + "}").contains("Latest"));
+    server.put("Music", 4, "late");
+    String items = scan("Music");
+    server.client.ok(
+        "ExportTableToPointInTime",
+        EXPORT.replace("}", ",'ExportTime':" + (server.service.now().getEpochSecond() + 14) + "}"));
+    server.client.ok("DeleteTable", name + "}");
+    server.awaitAbsent("Music");
+    server.awaitIdle();
     runImport("Copy", "out/", JSON);
     assertEquals(items, scan("Copy"));
   }

@@ -1,7 +1,6 @@
 package io.stillpoint.launcher;
 
 import io.stillpoint.launcher.data.DataFolder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -22,8 +21,8 @@ final class Banner {
     String data = " --data " + quoted(folder.root().toString());
     String note =
         folder.isTemporary() ? " (temporary; in-memory tables are lost when the server stops)" : "";
-    // The file exists once the server has seen an access key.
-    boolean signed = Files.exists(folder.root().resolve("keys/revoked"));
+
+    boolean signed = DataFolder.hasSeenKeys(folder.root());
     return String.join(
         "\n",
         title() + " serves DynamoDB requests.",

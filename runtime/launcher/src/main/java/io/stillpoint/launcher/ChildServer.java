@@ -79,6 +79,7 @@ final class ChildServer {
       }
     } catch (IOException | LaunchException | BundleException | InterruptedException e) {
       System.err.println(e.getMessage());
+      System.exit(ExitStatus.FAILED.code());
     }
     System.exit(ExitStatus.OK.code());
   }

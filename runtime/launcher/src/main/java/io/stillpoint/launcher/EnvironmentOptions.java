@@ -1,6 +1,8 @@
 package io.stillpoint.launcher;
 
+import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.error.LaunchException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +23,11 @@ final class EnvironmentOptions {
    */
   static Invocation parse(Map<String, String> environment, String... args) throws LaunchException {
     Invocation explicit = Invocation.parse(args);
+    String data = environment.getOrDefault("STILLPOINT_DATA", "");
+    if (explicit.dev() && !data.isEmpty() && DataFolder.hasSeenKeys(Path.of(data))) {
+      throw LaunchException.usage(
+          "--dev is refused, because the folder of STILLPOINT_DATA has access keys.");
+    }
     List<String> options =
         new ArrayList<>(explicit.verb() == Invocation.Verb.START ? START_OPTIONS : List.of());
     if (!explicit.inMemory()) {

@@ -12,6 +12,7 @@ import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.triggers.admin.Triggers.State;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -193,6 +194,10 @@ final class ShardDelivery implements AutoCloseable {
               + ".");
     } else {
       failedReads++;
+      // The unread records begin to age about now.
+      state =
+          state.withWaitingSince(
+              Objects.requireNonNullElse(state.waitingSince(), context.host().clock().instant()));
       retry("Cannot read the stream: " + Failures.message(failure));
     }
   }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * How far a trigger has come in one shard.
  *
  * @param next the place before which every record was delivered or is a dead letter
- * @param waitingSince the time of the record at that place, or null if none has been read
+ * @param waitingSince the time of the record at that place or of the first failure to read it;
+ *     otherwise null
  * @param problem why the shard is RETRYING or at a GAP; otherwise empty
  */
 record ShardState(

@@ -4,6 +4,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
+import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,7 +65,9 @@ final class TriggerHandler implements JobHandler {
   public Step step() {
     requireSigned();
     shards.forEach(shard -> shard.send(wakeUp));
-    if (written.getAndSet(false) || !context.signals().covers(trigger.table())) {
+    boolean ended = saved.stream().allMatch(shard -> shard.state() == Triggers.State.ENDED);
+    boolean mustPoll = !ended && !context.signals().covers(trigger.table());
+    if (written.getAndSet(false) || mustPoll) {
       shards.forEach(ShardDelivery::onWrite);
     }
     advanceShards();

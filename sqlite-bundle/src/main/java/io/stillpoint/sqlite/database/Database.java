@@ -252,9 +252,8 @@ public final class Database {
         return readLocked(query, deadline);
       }
       if (writeConnection.isChangingLargeSchema()) {
-        // Any other connection would parse the whole schema after each change, and could fall
-        // behind
-        // until its deadline. The unused reader keeps the database from being closed meanwhile.
+        // Another connection would parse the whole schema after each change, and never catch up.
+        // The unused reader keeps the database from being closed meanwhile.
         return readers.read(unused -> readOnWriter(query, deadline), deadline);
       }
       return readers.read(query, deadline);
@@ -388,6 +387,7 @@ public final class Database {
   public void abort(String reason) {
     longReaders.abort(reason);
     readers.stop(reason);
+    writerAsReader.stop(reason);
     readThreads.close();
     rangeThreads.close();
     writer.abort(reason);
@@ -415,6 +415,7 @@ public final class Database {
   public boolean shutDown(String reason) {
     longReaders.abort(reason);
     readers.stop(reason);
+    writerAsReader.stop(reason);
     readThreads.close();
     rangeThreads.close();
     writer.abort(reason);
@@ -482,6 +483,7 @@ public final class Database {
     // Interrupt again. A read that was between statements missed the first interrupt, and in memory
     // it blocks the writer.
     readers.enforceDeadlines();
+    writerAsReader.enforceDeadlines();
     try {
       return writer.awaitTermination(POLL_INTERVAL)
           && housekeeping.awaitTermination(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)

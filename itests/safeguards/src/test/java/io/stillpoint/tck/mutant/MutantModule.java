@@ -37,7 +37,7 @@ public enum MutantModule {
         switch (parts[0]) {
           case "api" -> "api-bundle" + MAIN + file;
           case "support" -> "runtime/backend-support" + MAIN + file;
-          case "backup", "migration" -> "runtime/" + parts[0] + MAIN + file;
+          case "backup", "migration", "triggers" -> "runtime/" + parts[0] + MAIN + file;
           case "hooks" -> folder + "/src/test/java/" + tckPackage().replace('.', '/') + parts[1];
           default -> folder + MAIN + name + "/" + file;
         });
@@ -62,7 +62,8 @@ public enum MutantModule {
   boolean contains(String className) {
     return className.startsWith("io.stillpoint." + name + ".")
         || className.startsWith(tckPackage())
-        || (this == ENGINE && className.matches("io\\.stillpoint\\.(backup|migration)\\..*"));
+        || (this == ENGINE
+            && className.matches("io\\.stillpoint\\.(backup|migration|triggers)\\..*"));
   }
 
   /** Qualifies a test class name with this module's TCK package, unless it has a package. */

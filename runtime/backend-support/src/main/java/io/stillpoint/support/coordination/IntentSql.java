@@ -30,7 +30,8 @@ public final class IntentSql {
 
   /** Implements {@link Intents#active}. */
   public static List<Intent> active(SqlSession session, String isActive) throws SQLException {
-    return session.list(SELECT + isActive + " ORDER BY sequence", IntentSql::read);
+    // Without the plus, SQLite reads all finished intents in order instead of using the index.
+    return session.list(SELECT + isActive + " ORDER BY +sequence", IntentSql::read);
   }
 
   /** Implements {@link Intents#complete}. */

@@ -162,7 +162,9 @@ public final class ContinuousBackups implements AutoCloseable {
   }
 
   private TableArchives archives(Listing<Archive> listing, List<SavedState> states) {
-    return new TableArchives(listing, resolver(states), growingFolders(), clock.instant());
+    Stream<TablePoller.Status<Archiver>> archivers =
+        listing.sources().stream().flatMap(archive -> poller.status(archive.table().id()).stream());
+    return new TableArchives(listing, resolver(states), foldersOf(archivers), clock.instant());
   }
 
   /**
@@ -307,7 +309,11 @@ public final class ContinuousBackups implements AutoCloseable {
   }
 
   private Set<String> growingFolders() {
-    return poller.status().stream()
+    return foldersOf(poller.status().stream());
+  }
+
+  private static Set<String> foldersOf(Stream<TablePoller.Status<Archiver>> archivers) {
+    return archivers
         .flatMap(status -> status.task().published().stream())
         .map(Archive::folder)
         .collect(Collectors.toSet());

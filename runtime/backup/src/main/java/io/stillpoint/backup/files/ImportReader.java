@@ -25,7 +25,7 @@ public final class ImportReader implements ItemSource {
   private final BackupStore store;
   private final ImportFormat format;
   private final TableDefinition table;
-  private final boolean strict;
+  private final boolean local;
   private final List<BackupStore.StoredObject> objects;
 
   /** The files to read. The checksum is null for files without a manifest. */
@@ -37,7 +37,7 @@ public final class ImportReader implements ItemSource {
    *
    * @param objects the objects that the user chose; not empty
    * @param useManifests false to read exactly these objects
-   * @param strict whether these are an operator's files. They may have any of the layouts of {@link
+   * @param local whether these are an operator's files. They may have any of the layouts of {@link
    *     AnyJsonParser}, and invalid input fails the job instead of being skipped
    */
   public ImportReader(
@@ -46,8 +46,8 @@ public final class ImportReader implements ItemSource {
       boolean useManifests,
       ImportFormat format,
       TableDefinition table,
-      boolean strict) {
-    this.strict = strict;
+      boolean local) {
+    this.local = local;
     this.store = store;
     this.objects = objects;
     this.table = table;
@@ -139,13 +139,12 @@ public final class ImportReader implements ItemSource {
       @Override
       ItemParser createParser(InputStream uncompressed) throws IOException {
         // The files of an export, and an operator's, say by their names what they are.
-        boolean byName =
-            format.type() == FileFormat.DYNAMODB_JSON && (strict || file.md5() != null);
+        boolean byName = format.type() == FileFormat.DYNAMODB_JSON && (local || file.md5() != null);
         return switch (byName ? FileFormat.ofName(file.key()) : format.type()) {
           case CSV -> new CsvParser(uncompressed, format, table);
           case ION -> new IonParser(uncompressed);
           case DYNAMODB_JSON ->
-              strict && file.md5() == null
+              local && file.md5() == null
                   ? new AnyJsonParser(uncompressed, table.key().hash().name())
                   : JsonLinesParser.validating(uncompressed);
         };
@@ -154,7 +153,7 @@ public final class ImportReader implements ItemSource {
       @Override
       public OptionalLong reportedBytes() {
         // DynamoDB's ProcessedSizeBytes counts the files.
-        return strict ? OptionalLong.empty() : OptionalLong.of(bytesRead());
+        return local ? OptionalLong.empty() : OptionalLong.of(bytesRead());
       }
 
       @Override
@@ -165,7 +164,7 @@ public final class ImportReader implements ItemSource {
       @Override
       boolean skips(boolean restOfFile) {
         // An unreadable file of an export is a damaged copy, which can be replaced.
-        return !strict && !(restOfFile && file.md5() != null);
+        return !local && !(restOfFile && file.md5() != null);
       }
 
       @Override

@@ -12,6 +12,7 @@ import io.stillpoint.protocol.model.CreateTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 record SeedTable(String name, String definition, CreateTable request, Optional<Path> items) {
   private static final String DEFINITION = ".table.json";
   private static final Pattern ITEMS =
-      Pattern.compile("([^.].*)\\.(json|jsonl|csv|ion)(\\.gz|\\.zst)?");
+      Pattern.compile("(?i)([^.].*)\\.(json|jsonl|ndjson|csv|ion)(\\.gz|\\.zst)?");
 
   /**
    * Reads the definitions in a folder, in the order of their names.
@@ -41,11 +42,14 @@ record SeedTable(String name, String definition, CreateTable request, Optional<P
   static List<SeedTable> readAll(Path folder) {
     SortedSet<String> tables = new TreeSet<>();
     Map<String, Path> items = new TreeMap<>();
+    List<String> others = new ArrayList<>();
     for (String file : list(folder)) {
       Matcher data = ITEMS.matcher(file);
       if (file.endsWith(DEFINITION) && !file.startsWith(".")) {
         tables.add(file.substring(0, file.length() - DEFINITION.length()));
-      } else if (data.matches() && items.put(data.group(1), folder.resolve(file)) != null) {
+      } else if (!data.matches()) {
+        others.add(file);
+      } else if (items.put(data.group(1), folder.resolve(file)) != null) {
         throw new AdminException(
             folder + " has several files with the items of '" + data.group(1) + "'. Keep one.");
       }
@@ -61,6 +65,15 @@ record SeedTable(String name, String definition, CreateTable request, Optional<P
                     + " with its CreateTable request.");
           }
         });
+    for (String table : tables) {
+      if (!items.containsKey(table)
+          && others.stream().anyMatch(file -> file.matches(Pattern.quote(table) + "\\.\\w+"))) {
+        throw new AdminException(
+            "The items of '"
+                + table
+                + "' must be in a file that ends in .json, .jsonl, .csv or .ion.");
+      }
+    }
     if (tables.isEmpty()) {
       throw new AdminException(
           folder + " has no file NAME" + DEFINITION + " with a CreateTable request.");

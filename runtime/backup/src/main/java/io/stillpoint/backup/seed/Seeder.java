@@ -90,18 +90,19 @@ public final class Seeder implements Seeds {
   }
 
   private String loadTable(SeedTable table) {
-    // An earlier start may have been interrupted, and the table's instance may still be connecting.
+    // An earlier start may have been interrupted.
     service
         .jobs()
         .active(
             job ->
-                job.kind() == BackupJob.Kind.IMPORT
+                isLocalImport(job)
                     && job.table().account().equals(ACCOUNT)
                     && job.table().name().equals(table.name()))
         .forEach(job -> jobs.await(job.id(), running -> true));
     if (awaitSettled(table.name())) {
       return "Kept the existing table '" + table.name() + "'.";
     }
+    // The table's instance may still be connecting.
     retry(() -> host.backendOf(tables.place(table.name(), null, TableData.defaultDeadline())));
     if (table.items().isEmpty()) {
       tables.createTable(ACCOUNT, table.request(), TableData.defaultDeadline());
@@ -149,22 +150,21 @@ public final class Seeder implements Seeds {
     return run(
         () -> {
           for (TableRegistration table : host.registrations()) {
-            retry(() -> delete(table));
-            awaitSettled(table.name());
+            awaitSettled(retry(() -> delete(table)));
           }
           host.discardDeletedStreams();
           return loadAll(seed);
         });
   }
 
-  /** Returns false if the table is gone or going already. */
-  private boolean delete(TableRegistration row) {
+  /** Starts deleting a table unless it is gone or going, and returns its name. */
+  private String delete(TableRegistration row) {
     TableInfo table =
         tables
             .findIfPresent(row.account(), TableRef.of(row.name()), TableData.defaultDeadline())
             .orElse(null);
     if (table == null || table.status() == TableStatus.DELETING) {
-      return false;
+      return row.name();
     } else if (table.definition().swap() != null || table.definition().isMigrating()) {
       throw new AdminException(
           "The reset has stopped at table '"
@@ -181,7 +181,7 @@ public final class Seeder implements Seeds {
               .toBytes());
     }
     client.send("DeleteTable", LocalClient.request(row.name()).endObject().toBytes());
-    return true;
+    return row.name();
   }
 
   /** Repeats an action for as long as its table is in use or unavailable. */
@@ -206,8 +206,13 @@ public final class Seeder implements Seeds {
   public boolean hasLastingState() {
     return run(
         () ->
-            service.jobs().all().stream().anyMatch(job -> job.get(BackupJob.Parameter.PATH) == null)
+            service.jobs().all().stream().anyMatch(job -> !isLocalImport(job))
                 || !service.continuous().status().isEmpty()
                 || !service.stores().store().folders("").isEmpty());
+  }
+
+  /** Seeds load through such jobs, which ListImports does not show. */
+  private static boolean isLocalImport(BackupJob job) {
+    return job.get(BackupJob.Parameter.PATH) != null;
   }
 }

@@ -17,17 +17,17 @@ import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,14 +110,25 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
   /** Returns one status per table: that of its newest copy. */
   public synchronized List<Status<T>> status() {
-    BinaryOperator<Status<T>> newer =
-        BinaryOperator.maxBy(
-            Comparator.comparingLong(status -> status.table().lineage().cutoverNumber()));
     Map<TableId, Status<T>> all = new LinkedHashMap<>();
     for (Map<TableId, Polled> tables : instances.values()) {
-      tables.forEach((id, polled) -> all.merge(id, polled.status(), newer));
+      tables.forEach((id, polled) -> all.merge(id, polled.status(), this::newer));
     }
     return List.copyOf(all.values());
+  }
+
+  /** Returns the status of a table's newest copy. */
+  public synchronized Optional<Status<T>> status(TableId table) {
+    return instances.values().stream()
+        .flatMap(tables -> Stream.ofNullable(tables.get(table)))
+        .map(Polled::status)
+        .reduce(this::newer);
+  }
+
+  private Status<T> newer(Status<T> one, Status<T> other) {
+    return one.table().lineage().cutoverNumber() >= other.table().lineage().cutoverNumber()
+        ? one
+        : other;
   }
 
   /** Treats a table as being written to, until the next survey. */

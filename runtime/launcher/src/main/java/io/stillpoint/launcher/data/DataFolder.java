@@ -225,4 +225,11 @@ public final class DataFolder implements AutoCloseable {
       System.err.println("stillpoint: " + root + " could not be cleaned up: " + e.getMessage());
     }
   }
+
+  /**
+   * Returns whether a folder's server has or had access keys. It then keeps a list of revoked ones.
+   */
+  public static boolean hasSeenKeys(Path root) {
+    return Files.exists(root.resolve("keys/revoked"));
+  }
 }
