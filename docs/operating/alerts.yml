@@ -36,7 +36,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.backend_instance }} has a problem on {{ $labels.instance }}. Run backend:diag."
+          summary: "{{ $labels.backend_instance }} has a problem on {{ $labels.instance }}. Run instance:diag."
 
       - alert: StillpointMetadataStoreDown
         expr: stillpoint_metadata_store_up == 0

@@ -198,7 +198,7 @@ class Explorer extends Component {
     return el('.stack',
       card('Find items with PartiQL or by key', tools, this.editor(tables, state),
         description && h(QueryForm, { key: `${account}/${name}`, description, busy, run })),
-      card('Results', el('.switch', { role: 'group', 'aria-label': 'View' }, views),
+      card(state.query?.parameters ? 'Results of the query by key' : 'Results', el('.switch', { role: 'group', 'aria-label': 'View' }, views),
         state.error && notice('bad', visible(state.error)),
         busy && progress
           && el('.pager', el('span.caption', { role: 'status' }, progress), button('Stop', () => (this.stopped = true))),

@@ -14,7 +14,7 @@ function condition(name, operator) {
 }
 
 export class QueryForm extends Component {
-  state = { index: '', operators: {} };
+  state = { index: '', operators: {}, descending: false };
 
   keys() {
     const { description } = this.props;
@@ -40,9 +40,11 @@ export class QueryForm extends Component {
   }
 
   keyFields({ AttributeName: name, KeyType: role }, place) {
-    const { index, operators } = this.state;
+    const { index, operators, descending } = this.state;
     const placeholder = { S: 'Any string', N: 'Any number', B: 'Any binary, in Base64' }[typeOf(this.props.description, name)];
-    const value = (label) => el('label.field', label, el('input', { name: `key${place}`, placeholder, autocomplete: 'off' }));
+    const required = role === 'HASH' ? descending : operators[place] === 'between';
+    const value = (label) =>
+      el('label.field', label, el('input', { name: `key${place}`, placeholder, required, autocomplete: 'off' }));
     const choose = (event) => this.setState({ operators: { ...operators, [place]: event.target.value } });
     return el('.key', { key: `${index}/${place}` },
       role === 'RANGE' && el('label.field', name, el('select', { name: `operator${place}`, onChange: choose },
@@ -51,14 +53,15 @@ export class QueryForm extends Component {
       operators[place] === 'between' && value('and'));
   }
 
-  render({ description, busy }, { index }) {
-    const choose = (event) => this.setState({ index: event.target.value, operators: {} });
+  render({ description, busy }, { index, descending }) {
+    const order = (event) => this.setState({ descending: event.target.checked });
+    const choose = (event) => this.setState({ index: event.target.value, operators: {}, descending: false });
     return el('form.keys', { onSubmit: (event) => this.submit(event) },
       el('label.field', 'Index', el('select', { name: 'index', value: index, onChange: choose },
         el('option', { value: '' }, 'None'), indexesOf(description).map((each) => el('option', each.IndexName)))),
       this.keys().map((key, place) => this.keyFields(key, place)),
       this.keys().some((key) => key.KeyType === 'RANGE')
-        && el('label.check', el('input', { type: 'checkbox', name: 'descending' }), 'Descending'),
+        && el('label.check', el('input', { type: 'checkbox', name: 'descending', checked: descending, onChange: order }), 'Descending'),
       el('button.primary', { 'aria-disabled': busy }, 'Query'));
   }
 }

@@ -40,8 +40,8 @@ class BackendCommandsTest {
         pg:  No route to host.""",
         shell.run("backend:list"));
     shell.assertPrints(
-        "backend:diag pg", "Reason: No route to host.\nNext step: If this lasts, fix the cause");
-    shell.assertPrints("backend:diag pg --json", "\"status\":\"FAILED\"");
+        "instance:diag pg", "Reason: No route to host.\nNext step: If this lasts, fix the cause");
+    shell.assertPrints("instance:diag pg --json", "\"status\":\"FAILED\"");
   }
 
   @Test
@@ -69,18 +69,18 @@ class BackendCommandsTest {
             gauges);
     TestShell shell = shell(Map.of("describe", details));
     shell.assertPrints(
-        "backend:info pg", "Calls in flight: 3 of 64\nFree snapshot permits: 2 of 4\n");
-    shell.assertPrints("backend:info pg", "Reason: No route to host.\n");
+        "instance:info pg", "Calls in flight: 3 of 64\nFree snapshot permits: 2 of 4\n");
+    shell.assertPrints("instance:info pg", "Reason: No route to host.\n");
     shell.assertPrints(
-        "backend:info pg", "Holds a slot: swap of Music\nWaits for a slot: backfill of Cities");
-    shell.assertPrints("backend:info pg", "Log size: 8.0 KiB\nAge: 1.5 s");
+        "instance:info pg", "Holds a slot: swap of Music\nWaits for a slot: backfill of Cities");
+    shell.assertPrints("instance:info pg", "Log size: 8.0 KiB\nAge: 1.5 s");
     for (String json :
         List.of(
             "{\"instance\":\"pg\"",
             "\"freeSlots\":null",
             "\"maxBatchEntries\":null",
             "\"name\":\"log_bytes\",\"value\":8192")) {
-      shell.assertPrints("backend:info pg --json", json);
+      shell.assertPrints("instance:info pg --json", json);
     }
   }
 
@@ -88,6 +88,6 @@ class BackendCommandsTest {
   void reportsUnknownInstance() {
     TestShell shell =
         shell(Map.of("describe", new AdminException("No instance 'x'."), "list", List.of()));
-    assertEquals("No instance 'x'.", shell.assertFails("backend:info x").getMessage());
+    assertEquals("No instance 'x'.", shell.assertFails("instance:info x").getMessage());
   }
 }

@@ -3,7 +3,7 @@ package io.stillpoint.api.storage;
 import java.util.Objects;
 
 /**
- * Reports the current value of a backend-specific measurement, shown by {@code backend:info}.
+ * Reports the current value of a backend-specific measurement, shown by {@code instance:info}.
  *
  * @param name an identifier of letters, digits and underscores. The suffix {@code _bytes} marks a
  *     size and {@code _ms} a duration in milliseconds; any other value is shown as a count.

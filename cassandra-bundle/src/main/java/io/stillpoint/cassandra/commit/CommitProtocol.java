@@ -328,7 +328,7 @@ public final class CommitProtocol implements AutoCloseable {
     return recovery.rank();
   }
 
-  /** Returns the measurements for {@code backend:info}. Does not block. */
+  /** Returns the measurements for {@code instance:info}. Does not block. */
   public List<Gauge> gauges() {
     return List.of(
         new Gauge("row_writes", rowWrites.get(), "Writes of one item that are queued or running"));

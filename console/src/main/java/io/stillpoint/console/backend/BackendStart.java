@@ -50,7 +50,7 @@ public final class BackendStart extends ShellCommand {
     List<String> pending = require(pluginService, PLUGIN_MANAGER).start(name);
     if (!pending.isEmpty()) {
       throw CommandException.failed(
-          "%s, but these instances are not serving yet: %s. Run backend:diag %s."
+          "%s, but these instances are not serving yet: %s. Run instance:diag %s."
               .formatted(action, Formats.names(pending), pending.get(0)));
     }
     List<String> serving =

@@ -105,7 +105,7 @@ public final class Instances {
       return configured.file() + " does not name its instance. Add the line instance=NAME.";
     }
     return backend.isActive()
-        ? "Configured but not running. Run backend:diag " + configured.instance() + "."
+        ? "Configured but not running. Run instance:diag " + configured.instance() + "."
         : "The bundle is " + backend.state() + ". Run backend:start " + backend.backend() + ".";
   }
 

@@ -16,7 +16,7 @@ final class PluginChangeFormatter {
     if (!change.notServing().isEmpty()) {
       throw CommandException.failedWithOutput(
           report,
-          "%s %s remains installed, but these instances are not serving: %s. Run backend:diag %s."
+          "%s %s remains installed, but these instances are not serving: %s. Run instance:diag %s."
               .formatted(
                   change.bundle(),
                   change.after(),

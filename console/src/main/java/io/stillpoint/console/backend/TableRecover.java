@@ -149,7 +149,7 @@ public final class TableRecover extends ShellCommand {
     }
     for (String skipped : report.unchecked()) {
       text.add(
-          "'%1$s' could not be checked; see backend:diag %1$s. table:list shows its tables."
+          "'%1$s' could not be checked; see instance:diag %1$s. table:list shows its tables."
               .formatted(skipped));
     }
     return text.toString();

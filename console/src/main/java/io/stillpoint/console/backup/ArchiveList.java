@@ -41,7 +41,14 @@ public final class ArchiveList extends ReadOnlyCommand {
   protected String execute() {
     return output.render(
         require(disasterRecoveryService).archives().stream()
-            .filter(archive -> table == null || archive.table().equals(table))
+            .filter(
+                archive ->
+                    table == null
+                        || List.of(
+                                archive.table(),
+                                archive.account() + "/" + archive.table(),
+                                archive.id())
+                            .contains(table))
             .toList(),
         ArchiveList::format);
   }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -37,13 +38,16 @@ import picocli.CommandLine.Parameters;
       "  backup:restore --all --master-key-file /safe/master.key --yes"
     })
 public final class BackupRestore extends JobCommand {
+  /** Spares other restores the listing of all archives. */
+  private static final Pattern ARCHIVE_ID = Pattern.compile("\\d{13}-.*");
+
   @Reference volatile Optional<DisasterRecovery> disasterRecoveryService;
 
   @Parameters(
       index = "0",
       arity = "0..1",
       paramLabel = "BACKUP",
-      description = "The backup's ID, ARN or unique name. With --time, the table's name.")
+      description = "The backup's ID, ARN or unique name. With --time, a table or an archive's ID.")
   @Nullable String source;
 
   @Parameters(
@@ -109,14 +113,21 @@ public final class BackupRestore extends JobCommand {
     }
     return time == null
         ? require(backupService).restore(source, table, instance)
-        : require(disasterRecoveryService)
-            .restoreToTime(
-                account.id(),
-                source,
-                parseTime(time),
-                sources.isEmpty() ? null : sources.get(0),
-                table,
-                instance);
+        : restoreToTime(account.unqualify(source), parseTime(time), table);
+  }
+
+  private String restoreToTime(String source, @Nullable Instant time, String target) {
+    DisasterRecovery recovery = require(disasterRecoveryService);
+    if (ARCHIVE_ID.matcher(source).matches()) {
+      for (DisasterRecovery.Archive archive : recovery.archives()) {
+        if (archive.id().equals(source)) {
+          return recovery.restoreToTime(
+              archive.account(), archive.table(), time, archive.id(), target, instance);
+        }
+      }
+    }
+    return recovery.restoreToTime(
+        account.id(), source, time, sources.isEmpty() ? null : sources.get(0), target, instance);
   }
 
   private @Nullable Instant parseTime(String time) {

@@ -38,7 +38,7 @@ public final class AccountOption {
    * Returns the name in a table's argument. If that includes an account, as listings print it,
    * selects the account.
    */
-  String unqualify(String argument) {
+  public String unqualify(String argument) {
     Matcher name = QUALIFIED.matcher(argument);
     if (!name.matches()) {
       return argument;

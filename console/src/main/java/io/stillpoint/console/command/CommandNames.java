@@ -14,11 +14,20 @@ public final class CommandNames {
   /** The former names of commands, which scripts may still use. */
   private static final Map<String, String> ALIASES =
       Map.of(
-          "backend:swap", "swap:start",
-          "backend:recover", "table:recover",
-          "backend:accept", "instance:accept",
-          "backend:copy", "instance:copy",
-          "backend:quarantine", "instance:quarantine");
+          "backend:swap",
+          "swap:start",
+          "backend:recover",
+          "table:recover",
+          "backend:accept",
+          "instance:accept",
+          "backend:copy",
+          "instance:copy",
+          "backend:diag",
+          "instance:diag",
+          "backend:info",
+          "instance:info",
+          "backend:quarantine",
+          "instance:quarantine");
 
   private static final int MAX_SUGGESTIONS = 3;
   private static final int MAX_NAME_LENGTH = 255;

@@ -20,7 +20,8 @@ import picocli.CommandLine.Command;
 @CommandName("dev:reset")
 @Command(
     header = "With --dev: deletes all tables, and loads the seed again.",
-    description = "The triggers of seeded tables are created again. Backups stay.",
+    description =
+        "The triggers of seeded tables are created again. Running backups are canceled, and complete ones stay.",
     footer = "  dev:reset")
 public final class DevReset extends ShellCommand {
   @Reference volatile Optional<Triggers> triggerService;
@@ -31,8 +32,7 @@ public final class DevReset extends ShellCommand {
   protected String execute() {
     Triggers triggers = require(triggerService);
     List<Triggers.Summary> earlier = triggers.list();
-    List<String> lines = new ArrayList<>(List.of("Deleted all tables."));
-    lines.addAll(require(seedService).reset());
+    List<String> lines = new ArrayList<>(require(seedService).reset());
     for (Triggers.Summary trigger : earlier) {
       triggers.delete(trigger.id());
       try {

@@ -69,7 +69,7 @@ public final class SnapshotList extends ReadOnlyCommand {
   private static String formatCapacities(List<SnapshotCapacity> capacities) {
     TextTable table = new TextTable("INSTANCE", "FREE PERMITS", "STORAGE");
     for (SnapshotCapacity row : capacities) {
-      // Show sizes, since an open snapshot can make them grow. backend:info shows all gauges.
+      // Show sizes, since an open snapshot can make them grow. instance:info shows all gauges.
       String sizes =
           row.gauges().stream()
               .filter(gauge -> gauge.name().endsWith("_bytes"))

@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Mixin;
 
 /** Lets a trigger continue after a gap. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
@@ -23,11 +23,11 @@ import picocli.CommandLine.Parameters;
 public final class TriggerAccept extends ShellCommand {
   @Reference volatile Optional<Triggers> triggerService;
 
-  @Parameters(paramLabel = "TRIGGER", description = "An ID from trigger:list.")
-  String id;
+  @Mixin TriggerArgument trigger;
 
   @Override
   protected String execute() {
+    String id = trigger.id(require(triggerService));
     require(triggerService).acceptGap(id);
     return id + " continues with the oldest record of its stream.";
   }

@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Mixin;
 
 /** Deletes a trigger. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
 public final class TriggerDelete extends ShellCommand {
   @Reference volatile Optional<Triggers> triggerService;
 
-  @Parameters(paramLabel = "TRIGGER", description = "An ID from trigger:list.")
-  String id;
+  @Mixin TriggerArgument trigger;
 
   @Override
   protected String execute() {
+    String id = trigger.id(require(triggerService));
     require(triggerService).delete(id);
     return "Deleted " + id + ".";
   }

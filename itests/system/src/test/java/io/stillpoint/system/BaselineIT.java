@@ -150,7 +150,7 @@ class BaselineIT {
     try (ServerProcess server = ServerProcess.start(data, files);
         DynamoDbClient client = SharedServer.client(server.endpoint())) {
       server.awaitServing("old");
-      assertTrue(server.command("backend:info old --json").contains("\"contract\":\"1.0\""));
+      assertTrue(server.command("instance:info old --json").contains("\"contract\":\"1.0\""));
       Path temporary = plantTemporaryFile(data);
       server.command("backend:stop memory --discard");
       assertFalse(Files.exists(temporary), "stopping deletes the bundle's temporary files");

@@ -203,7 +203,7 @@ class ReleaseIT {
           load.awaitAcknowledged();
         }
       }
-      assertTrue(server.command("backend:info one").contains("8 of 8"));
+      assertTrue(server.command("instance:info one").contains("8 of 8"));
       load.stop();
       load.assertNoErrors();
       load.checkHistory();

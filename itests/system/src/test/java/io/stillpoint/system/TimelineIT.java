@@ -153,8 +153,8 @@ class TimelineIT {
 
     void awaitRefusal(String reason) {
       Waits.until(
-          () -> "extra is refused: " + run("backend:info", "extra"),
-          () -> run("backend:info", "extra").contains(reason));
+          () -> "extra is refused: " + run("instance:info", "extra"),
+          () -> run("instance:info", "extra").contains(reason));
       assertEquals(503, assertThrows(DynamoDbException.class, () -> put(999, 1)).statusCode());
     }
 
@@ -196,7 +196,7 @@ class TimelineIT {
         try (Server second = new Server("second-" + wrong, backend.config(wrong))) {
           second.awaitRefusal("is not the database that another server has been using");
 
-          assertFalse(second.run("backend:info", "extra").contains("--discard-writes"));
+          assertFalse(second.run("instance:info", "extra").contains("--discard-writes"));
           assertFalse(second.run("table:recover", "--dry-run").contains("--discard-writes"));
           assertFails(
               second.run("table:recover", "Orders", "--forget", "--discard-writes"),

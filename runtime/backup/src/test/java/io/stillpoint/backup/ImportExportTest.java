@@ -522,4 +522,14 @@ class ImportExportTest extends BackupFixture {
     runImport("Copy", "out/", JSON);
     assertEquals(items, scan("Copy"));
   }
+
+  @Test
+  void rejectsIonThatWouldExhaustTheServer() throws IOException {
+    String growing =
+        "$ion_symbol_table::{imports:$ion_symbol_table,symbols:['"
+            + "x".repeat(1 << 20)
+            + "']} {Item:{k:1}}\n";
+    assertFails(write("symbols.ion", growing.repeat(8)), "symbol table is too large");
+    assertFails(write("number.ion", "{Item:{k:" + "9".repeat(1_500_000) + "}}"), "too long");
+  }
 }

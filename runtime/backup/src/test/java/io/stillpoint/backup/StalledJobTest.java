@@ -133,9 +133,10 @@ class StalledJobTest {
         };
     // At one item a second, each attempt completes several steps.
     server.backups.create(TestEngine.ACCOUNT, TABLE, "test", 1);
-    awaitFailedAttempts(3);
-    assertTrue(health.execute().isOk());
+    // The second attempt still advances, because it changes to the log.
     awaitFailedAttempts(4);
+    assertTrue(health.execute().isOk());
+    awaitFailedAttempts(5);
     server.engine.clock.advance(JobMonitor.STALL_TIME);
     String warning = health.execute().toString();
     assertContains("is stalled", warning);

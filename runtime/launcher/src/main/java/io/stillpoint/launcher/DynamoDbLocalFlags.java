@@ -17,12 +17,9 @@ final class DynamoDbLocalFlags {
       switch (arg) {
         case "-inMemory" -> translated.add("--in-memory");
         case "-dbPath" -> translated.add("--data");
-        case "-port", "-help", "-version" -> translated.add("-" + arg);
+        case "-port", "-cors", "-help", "-version" -> translated.add("-" + arg);
         // These ask for what the server does anyway.
         case "-sharedDb", "-disableTelemetry", "-delayTransientStatuses" -> {}
-        case "-cors" ->
-            throw LaunchException.usage(
-                "Instead of -cors, set corsOrigins in the data folder's etc/io.stillpoint.http.cfg.");
         case "-optimizeDbBeforeStartup" ->
             throw LaunchException.usage(
                 "Omit -optimizeDbBeforeStartup: the server reuses free space by itself.");

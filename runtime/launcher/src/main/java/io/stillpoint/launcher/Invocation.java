@@ -35,6 +35,7 @@ record Invocation(
     Optional<Path> seed,
     OptionalInt port,
     Optional<String> host,
+    Optional<String> corsOrigins,
     Optional<Duration> startTimeout,
     MonitoringOptions monitoring,
     String command) {
@@ -85,6 +86,7 @@ record Invocation(
         false,
         Optional.empty(),
         OptionalInt.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         MonitoringOptions.NONE,

@@ -97,6 +97,12 @@ final class LauncherOptions {
   @Nullable String host;
 
   @Option(
+      names = "--cors",
+      paramLabel = "ORIGINS",
+      description = "The web pages that may call the endpoint, separated by commas.")
+  @Nullable String cors;
+
+  @Option(
       names = "--admin-port",
       paramLabel = "N",
       description = "Port of the web console and metrics (default: first free from 9800).")
@@ -150,6 +156,7 @@ final class LauncherOptions {
         Optional.ofNullable(options.seed),
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
+        Optional.ofNullable(options.cors),
         Optional.ofNullable(options.startTimeout)
             .filter(seconds -> seconds > 0)
             .map(Duration::ofSeconds),
@@ -206,8 +213,8 @@ final class LauncherOptions {
   }
 
   private void checkDevelopment(boolean starting) throws LaunchException {
-    if (!starting && (dev || seed != null)) {
-      throw usage("--dev and --seed apply only to start.");
+    if (!starting && (dev || seed != null || cors != null)) {
+      throw usage("--dev, --seed and --cors apply only to start.");
     } else if (dev && data != null) {
       throw usage(
           "--dev keeps tables in memory, and never opens a data folder or its access keys. To keep tables, use --data with --instant-tables.");

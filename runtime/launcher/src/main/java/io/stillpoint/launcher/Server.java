@@ -131,6 +131,9 @@ final class Server {
         .port()
         .ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));
     invocation.host().ifPresent(host -> settings.put("stillpoint.http.host", host));
+    invocation
+        .corsOrigins()
+        .ifPresent(origins -> settings.put("stillpoint.http.corsOrigins", origins));
     invocation.monitoring().addTo(settings);
     settings.put("stillpoint.instantTables", Boolean.toString(invocation.instantTables()));
     settings.put(Readiness.NO_AUTH, Boolean.toString(invocation.noAuth()));

@@ -90,7 +90,7 @@ class BuiltServerIT {
     assertTrue(tables.out().get(1).startsWith("Music  local "), tables::transcript);
     StillpointProcess backends = runExpecting(0, "backend:list", "--data", data);
     assertTrue(backends.out().get(1).matches("local +sqlite +SERVING .*"), backends::transcript);
-    StillpointProcess diag = runExpecting(0, "backend:diag", "local", "--data", data);
+    StillpointProcess diag = runExpecting(0, "instance:diag", "local", "--data", data);
     assertTrue(diag.transcript().contains(data + "/etc/"), diag::transcript);
     // This is the PID that the launcher gives, so the file was in effect from the start.
     assertTrue(diag.transcript().contains("io.stillpoint.sqlite~local"), diag::transcript);

@@ -68,7 +68,8 @@ class OperatorIT {
         mistaken.err().get(0).endsWith("'local' is an instance of sqlite."), mistaken::transcript);
 
     StillpointProcess stopped =
-        shell(1, "backend:stop sqlite --yes", "backend:list", "backend:diag local", "health:check");
+        shell(
+            1, "backend:stop sqlite --yes", "backend:list", "instance:diag local", "health:check");
     assertShows(stopped, "local +sqlite +ABSENT.*");
     assertShows(stopped, "local: .*backend:start sqlite\\.");
     assertShows(stopped, "Stopped io\\.stillpoint\\.sqlite .* Instances: local\\..*");
@@ -84,7 +85,7 @@ class OperatorIT {
             0,
             "backend:start sqlite",
             "backend:start sqlite --json",
-            "backend:info local",
+            "instance:info local",
             "health:check");
     assertShows(started, "Started .* Serving: local\\.");
     assertShows(started, ".*\"backend\":\"sqlite\",\"serving\":\\[\"local\"\\].*");
@@ -144,7 +145,7 @@ class OperatorIT {
     awaitDiagnosis(instance, "Instance '" + instance + "' is not configured");
   }
 
-  /** Repeats {@code backend:diag} in one session until the output contains the text. */
+  /** Repeats {@code instance:diag} in one session until the output contains the text. */
   private StillpointProcess awaitDiagnosis(String instance, String text) throws Exception {
     StillpointProcess shell = stillpoint.start("shell", "--data", "d");
     long startNanos = System.nanoTime();
@@ -154,7 +155,7 @@ class OperatorIT {
             System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(30),
             () -> "waited 30 s for '" + text + "'; " + shell.transcript());
         in.write(
-            ("backend:diag " + instance + "\npoller:status --json\n")
+            ("instance:diag " + instance + "\npoller:status --json\n")
                 .getBytes(StandardCharsets.UTF_8));
         in.flush();
         shell.awaitLines("{\"state\":", attempts);
@@ -207,7 +208,7 @@ class OperatorIT {
   @Test
   void completesInstanceAndBackendNames() throws Exception {
     StillpointProcess offered =
-        shell(0, "server:complete \"backend:info \"", "server:complete \"backend:stop sql\"");
+        shell(0, "server:complete \"instance:info \"", "server:complete \"backend:stop sql\"");
     assertTrue(offered.out().contains("local"), offered::transcript);
     assertTrue(offered.out().contains("sqlite"), offered::transcript);
   }

@@ -69,7 +69,7 @@ class PluginsIT {
   @Test
   void keepsUpdateAcrossRestart() throws Exception {
     serve();
-    StillpointProcess updated = shell(0, "backend:update " + jar, "backend:info local");
+    StillpointProcess updated = shell(0, "backend:update " + jar, "instance:info local");
     assertShows(updated, "Updated io\\.stillpoint\\.sqlite .* to 0\\.1\\.7\\. Serving: local\\.");
     assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
     StillpointProcess again = shell(1, "backend:update sqlite");
@@ -84,7 +84,7 @@ class PluginsIT {
                     .formatted(System.getProperty("user.name"), jar)));
     stop();
     serve();
-    assertShows(shell(0, "backend:info local"), "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
+    assertShows(shell(0, "instance:info local"), "Bundle: +io\\.stillpoint\\.sqlite 0\\.1\\.7");
   }
 
   @Test
@@ -101,7 +101,7 @@ class PluginsIT {
     String cause = ".* failed: java\\.lang\\.ClassNotFoundException: .* Embed the jar .*";
     assertShows(
         shell(1, "backend:uninstall sqlite --yes", "backend:install " + withoutLibraries), cause);
-    assertShows(shell(0, "backend:diag local"), cause);
+    assertShows(shell(0, "instance:diag local"), cause);
     assertShows(shell(0, "backend:update " + jar), "Updated .* Serving: local\\.");
   }
 
@@ -124,7 +124,7 @@ class PluginsIT {
         stillpoint.awaitShown("d", "instance:quarantine", unlisted.getFileName().toString());
     assertTrue(dropped.transcript().contains("is not among the jars"), dropped::transcript);
     assertShows(
-        shell(0, "backend:info local"), "Bundle: +io\\.stillpoint\\.sqlite (?!0\\.1\\.7).*");
+        shell(0, "instance:info local"), "Bundle: +io\\.stillpoint\\.sqlite (?!0\\.1\\.7).*");
     Files.delete(unlisted);
     Files.writeString(settings, "trust.sha256=" + sha256 + "\n", StandardOpenOption.APPEND);
     shell(0, "backend:update " + jar);
@@ -168,7 +168,7 @@ class PluginsIT {
         broken);
     for (String version : List.of("0.1.7", "0.1.8")) {
       ModifiedSqliteJar.write(shippedJar, version);
-      StillpointProcess updated = shell(0, "backend:update sqlite", "backend:info local");
+      StillpointProcess updated = shell(0, "backend:update sqlite", "instance:info local");
       assertShows(updated, "Bundle: +io\\.stillpoint\\.sqlite " + version.replace(".", "\\."));
       assertFalse(Files.exists(folder.resolve("d/deploy/" + SQLITE + ".jar")));
     }

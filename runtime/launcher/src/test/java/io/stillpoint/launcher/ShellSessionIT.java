@@ -186,7 +186,7 @@ class ShellSessionIT {
     Files.writeString(
         folder.resolve("d/etc/io.stillpoint.sqlite-archive.cfg"),
         "instance=archive\npath=${stillpoint.data}/data/archive.db\n");
-    stillpoint.awaitShown("d", "backend:info archive", "SERVING");
+    stillpoint.awaitShown("d", "instance:info archive", "SERVING");
   }
 
   /** Progress goes to standard error so that scripts can separate it from the result. */

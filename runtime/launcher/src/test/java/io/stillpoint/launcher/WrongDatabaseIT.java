@@ -33,7 +33,7 @@ class WrongDatabaseIT {
     write(OTHER, "instance=other\npath=data/other.db");
     stillpoint = Installation.built(folder);
     StillpointProcess server = stillpoint.serve(START);
-    stillpoint.awaitShown("d", "backend:info other", "SERVING");
+    stillpoint.awaitShown("d", "instance:info other", "SERVING");
     Requests.request(
         Requests.endpoint(server),
         "CreateTable",

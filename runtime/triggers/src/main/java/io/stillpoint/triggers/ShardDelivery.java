@@ -40,8 +40,13 @@ final class ShardDelivery implements AutoCloseable {
   /** The shard has no event. It reads again after a pause, if there may be records. */
   private record Waiting(Countdown pause) implements Phase {}
 
-  /** An event has been read, and waits for the job's next checkpoint. */
-  private record Ready(Event event) implements Phase {}
+  /**
+   * An event has been read, and waits for the job's next checkpoint.
+   *
+   * @param stale passes well before the lease that this checkpoint renews. After a longer pause,
+   *     another server may have sent later records
+   */
+  private record Ready(Event event, Countdown stale) implements Phase {}
 
   private record Calling(Event event, CompletableFuture<Outcome> outcome, Future<?> thread)
       implements Phase {}
@@ -111,7 +116,9 @@ final class ShardDelivery implements AutoCloseable {
           () -> {
             try {
               outcome.complete(
-                  Outcome.of(context.transport(), trigger.definition(), ready.event()));
+                  ready.stale().hasPassed()
+                      ? new Outcome.Unreachable("this server was held up")
+                      : Outcome.of(context.transport(), trigger.definition(), ready.event()));
             } finally {
               outcome.complete(new Outcome.Unreachable("the call failed unexpectedly"));
               onReply.run();
@@ -147,7 +154,7 @@ final class ShardDelivery implements AutoCloseable {
       Event event = Event.of(trigger, page);
       memory.resize(event.json().length());
       state = state.withWaitingSince(event.records().get(0).time());
-      phase = new Ready(event);
+      phase = new Ready(event, context.host().clock().after(TriggerJobs.LEASE.dividedBy(2)));
       return;
     }
     ShardIterator next = page.next();

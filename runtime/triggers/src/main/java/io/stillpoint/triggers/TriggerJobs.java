@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * @param wakeUp ends the wait of the job with an ID
  */
 record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements JobKind {
+  static final Duration LEASE = Duration.ofSeconds(20);
+
   private static final Duration EXPIRY_WARNING = StreamDefinition.RETENTION.dividedBy(2);
 
   @Override

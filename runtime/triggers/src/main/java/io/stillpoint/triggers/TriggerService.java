@@ -26,7 +26,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(immediate = true)
 public final class TriggerService implements Triggers {
   private static final String STATUS_COMMAND = "trigger:list";
-  private static final Duration LEASE = Duration.ofSeconds(20);
+
   private static final int STEP_THREADS = 8;
   private static final int CALL_THREADS = 128;
 
@@ -58,7 +58,10 @@ public final class TriggerService implements Triggers {
     jobs = new TriggerJobs(context, this::wakeUp);
     runner =
         new JobRunner(
-            monitor, jobs, Scheduler.elastic(host.clock(), "trigger-step", STEP_THREADS), LEASE);
+            monitor,
+            jobs,
+            Scheduler.elastic(host.clock(), "trigger-step", STEP_THREADS),
+            TriggerJobs.LEASE);
     signer.register(
         Trigger.KIND,
         () ->

@@ -158,9 +158,9 @@ class MongoBundleIT {
   private static void assertDiagnosis(ServerProcess server, String instance, String expected)
       throws Exception {
     Workloads.await(
-        "backend:diag says: " + expected,
+        "instance:diag says: " + expected,
         () -> {
-          String output = server.command("backend:diag", instance);
+          String output = server.command("instance:diag", instance);
           assertFalse(output.contains("s3cr3t"), output);
           return output.lines().filter(line -> line.contains(expected)).count() == 1;
         });

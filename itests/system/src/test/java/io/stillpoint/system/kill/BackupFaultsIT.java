@@ -111,7 +111,7 @@ class BackupFaultsIT {
       assertContains("Music", server.command("poller:status"));
       server.command("job:cancel", id);
       Workloads.await("the table is dropped", () -> sdk.listTables().tableNames().isEmpty());
-      String gauges = server.command("backend:info", "pg");
+      String gauges = server.command("instance:info", "pg");
       assertTrue(gauges.matches("(?s).*snapshot closed early\\W+1\\b.*"), gauges);
     } finally {
       TestServer.dropDatabase(database);

@@ -52,7 +52,7 @@ class OutageIT {
             () -> server.shell("backend:list").contains("CONNECTING"));
         String health = server.shell("health:check");
         assertTrue(health.contains("is unreachable") && health.startsWith("1\n"), health);
-        String diagnosis = server.shell("backend:diag", "pg");
+        String diagnosis = server.shell("instance:diag", "pg");
         assertTrue(diagnosis.contains("start it or check the network"), diagnosis);
         while (!outage.hasPassed()) {
           Workloads.awaitStarted(load, load.started() + 10);

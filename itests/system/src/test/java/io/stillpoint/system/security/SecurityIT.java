@@ -451,7 +451,7 @@ class SecurityIT {
         "shell",
         server.process.command(
             "exec",
-            "key:list; key:list --json; backend:list --json; backend:diag unreachable; backend:diag literal"));
+            "key:list; key:list --json; backend:list --json; instance:diag unreachable; instance:diag literal"));
     String admin =
         Pattern.compile("console +(http\\S+)")
             .matcher(server.process.output())

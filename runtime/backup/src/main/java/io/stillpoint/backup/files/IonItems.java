@@ -2,6 +2,7 @@ package io.stillpoint.backup.files;
 
 import static io.stillpoint.engine.codec.FieldType.INT;
 
+import com.amazon.ion.IonException;
 import com.amazon.ion.IonReader;
 import com.amazon.ion.IonType;
 import com.amazon.ion.IonWriter;
@@ -13,10 +14,13 @@ import io.stillpoint.protocol.json.JsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +32,9 @@ final class IonItems {
   private static final String SET_PREFIX = "$dynamodb_";
 
   private static final String ITEM = "Item";
+
+  /** Far more than any number of DynamoDB needs. */
+  private static final int MAX_NUMBER_BITS = 4_096;
 
   private IonItems() {}
 
@@ -115,7 +122,11 @@ final class IonItems {
   private static void copyMembers(IonReader in, JsonWriter out) {
     stepInStruct(in);
     out.object();
+    Set<String> names = new HashSet<>();
     while (in.next() != null) {
+      if (!names.add(in.getFieldName())) {
+        throw new IllegalArgumentException("a struct repeats a name");
+      }
       copyValue(in, out.name(in.getFieldName()));
     }
     in.stepOut();
@@ -191,10 +202,18 @@ final class IonItems {
 
   private static String textOf(IonReader in) {
     return switch (in.getType()) {
-      case INT -> in.bigIntegerValue().toString();
-      case DECIMAL -> in.bigDecimalValue().toString();
+      case INT -> textOf(new BigDecimal(in.bigIntegerValue()));
+      case DECIMAL -> textOf(in.bigDecimalValue());
       case BLOB -> Base64.getEncoder().encodeToString(in.newBytes());
       default -> in.stringValue();
     };
+  }
+
+  /** Gives up the whole file at a huge number, because each can take seconds to parse. */
+  private static String textOf(BigDecimal number) {
+    if (number.unscaledValue().bitLength() > MAX_NUMBER_BITS) {
+      throw new IonException("the number is too long");
+    }
+    return number.toString();
   }
 }

@@ -3,14 +3,18 @@ package io.stillpoint.backup.files;
 import com.amazon.ion.IonBufferConfiguration;
 import com.amazon.ion.IonException;
 import com.amazon.ion.IonReader;
+import com.amazon.ion.SymbolTable;
 import com.amazon.ion.system.IonReaderBuilder;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.model.ImportTable;
 import io.stillpoint.protocol.model.StoredItem;
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class IonParser implements ItemParser {
   private static final int GZIP_FIRST_BYTE = 0x1f;
 
+  private static final int MAX_SYMBOLS = 100_000;
+
   private final CountingStream input;
   private final IonReader reader;
   private long line;
+
+  // The size of the symbol table, which a file can extend before each item.
+  private int symbols;
+  private long symbolCharacters;
 
   IonParser(InputStream in) throws IOException {
     BufferedInputStream buffered = new BufferedInputStream(in);
@@ -33,7 +43,7 @@ final class IonParser implements ItemParser {
       throw new IllegalArgumentException("the file is compressed, but not declared as GZIP");
     }
     buffered.reset();
-    input = new CountingStream(buffered);
+    input = new CountingStream(new DigitLimit(buffered));
     IonBufferConfiguration limits =
         IonBufferConfiguration.Builder.standard()
             .withMaximumBufferSize(MAX_LINE_BYTES)
@@ -60,7 +70,22 @@ final class IonParser implements ItemParser {
     }
   }
 
+  private void checkSymbols() {
+    SymbolTable table = reader.getSymbolTable();
+    if (table.getMaxId() < symbols) {
+      symbols = 0;
+      symbolCharacters = 0;
+    }
+    while (symbols < table.getMaxId()) {
+      symbolCharacters += Objects.toString(table.findKnownSymbol(++symbols), "").length();
+      if (symbols > MAX_SYMBOLS || symbolCharacters > MAX_LINE_BYTES) {
+        throw new IllegalArgumentException("the symbol table is too large");
+      }
+    }
+  }
+
   private Supplier<StoredItem> readItem() {
+    checkSymbols();
     try {
       Bytes json = IonItems.toJson(reader);
       return () -> StoredItem.of(ImportTable.item(JsonFields.parseItem(json).object()));
@@ -77,5 +102,30 @@ final class IonParser implements ItemParser {
   @Override
   public long line() {
     return line;
+  }
+
+  /** Rejects a very long number before the library parses it, which takes quadratic time. */
+  private static final class DigitLimit extends FilterInputStream {
+    /** A legal item can have almost as many in a blob, whose Base64 may look like hexadecimal. */
+    private static final int MAX_DIGITS = 550_000;
+
+    private int digits;
+
+    DigitLimit(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int read = in.read(buffer, offset, length);
+      for (int i = offset; i < offset + read; i++) {
+        boolean inNumber = HexFormat.isHexDigit(buffer[i]) || buffer[i] == '_' || buffer[i] == '.';
+        digits = inNumber ? digits + 1 : 0;
+        if (digits > MAX_DIGITS) {
+          rejectLongValue();
+        }
+      }
+      return read;
+    }
   }
 }

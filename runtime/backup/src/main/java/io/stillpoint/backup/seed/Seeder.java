@@ -30,6 +30,7 @@ import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.Development;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -82,15 +83,43 @@ public final class Seeder implements Seeds {
 
   @Override
   public synchronized List<String> load(Path folder) {
-    return loadAll(SeedTable.readAll(folder));
+    return loadAll(SeedTable.readAll(folder), List.of());
   }
 
-  private List<String> loadAll(List<SeedTable> seed) {
-    return run(() -> seed.stream().map(this::loadTable).toList());
+  /** Tries every table, so that one bad file costs only its own. A failure includes all lines. */
+  private List<String> loadAll(List<SeedTable> seed, List<String> earlierLines) {
+    List<String> lines = new ArrayList<>(earlierLines);
+    boolean failed = false;
+    for (SeedTable table : seed) {
+      try {
+        lines.add(run(() -> loadUnlessPresent(table)));
+      } catch (AdminException e) {
+        lines.add("Cannot create '" + table.name() + "': " + e.getMessage());
+        failed = true;
+      }
+    }
+    if (failed) {
+      throw new AdminException(String.join("\n", lines));
+    }
+    return lines;
   }
 
-  private String loadTable(SeedTable table) {
-    // An earlier start may have been interrupted.
+  private String loadUnlessPresent(SeedTable table) {
+    try {
+      if (!exists(table)) {
+        return create(table);
+      }
+    } catch (AdminException | ServiceException e) {
+      // Another server with the same seed may have been faster.
+      if (!exists(table)) {
+        throw e;
+      }
+    }
+    return "Kept the existing table '" + table.name() + "'.";
+  }
+
+  /** First waits for the import of an interrupted start, or of another server. */
+  private boolean exists(SeedTable table) {
     service
         .jobs()
         .active(
@@ -99,9 +128,10 @@ public final class Seeder implements Seeds {
                     && job.table().account().equals(ACCOUNT)
                     && job.table().name().equals(table.name()))
         .forEach(job -> jobs.await(job.id(), running -> true));
-    if (awaitSettled(table.name())) {
-      return "Kept the existing table '" + table.name() + "'.";
-    }
+    return awaitSettled(table.name());
+  }
+
+  private String create(SeedTable table) {
     // The table's instance may still be connecting.
     retry(() -> host.backendOf(tables.place(table.name(), null, TableData.defaultDeadline())));
     if (table.items().isEmpty()) {
@@ -115,11 +145,11 @@ public final class Seeder implements Seeds {
                 ACCOUNT, table.name(), table.items().get(), table.definition(), null, null));
     JobSummary job = jobs.await(id, running -> true);
     if (job.stage() != JobState.Stage.COMPLETED) {
-      awaitSettled(table.name());
-      throw new AdminException("Table '" + table.name() + "' was not created: " + job.problem());
+      throw new AdminException(job.problem());
     }
+    long items = job.progress().done();
     return String.format(
-        Locale.ROOT, "Loaded %,d items into '%s'.", job.progress().done(), table.name());
+        Locale.ROOT, "Loaded %,d item%s into '%s'.", items, items == 1 ? "" : "s", table.name());
   }
 
   /** Waits while a table is being created or deleted, and returns whether it exists. */
@@ -149,11 +179,15 @@ public final class Seeder implements Seeds {
     List<SeedTable> seed = folder == null ? List.of() : SeedTable.readAll(Path.of(folder));
     return run(
         () -> {
+          service
+              .jobs()
+              .active(job -> job.kind() != BackupJob.Kind.DELETE)
+              .forEach(job -> service.jobs().cancel(job.id()));
           for (TableRegistration table : host.registrations()) {
             awaitSettled(retry(() -> delete(table)));
           }
           host.discardDeletedStreams();
-          return loadAll(seed);
+          return loadAll(seed, List.of("Deleted all tables."));
         });
   }
 

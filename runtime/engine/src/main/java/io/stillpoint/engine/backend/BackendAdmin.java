@@ -67,7 +67,7 @@ public final class BackendAdmin implements Backends {
                     new AdminException(
                         "No backend instance '"
                             + instance
-                            + "' is running. Run backend:list to see the instances, or backend:diag "
+                            + "' is running. Run backend:list to see the instances, or instance:diag "
                             + instance
                             + " to diagnose this one."));
     InstanceProperties properties = state.properties();

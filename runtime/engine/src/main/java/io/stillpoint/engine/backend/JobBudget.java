@@ -146,7 +146,7 @@ public final class JobBudget {
 
   /** Returns the status message of a job that waits for a slot. */
   public static String waitReason(String instance) {
-    return "Waiting for a slot of '%s'; backend:info %<s shows the holders.".formatted(instance);
+    return "Waiting for a slot of '%s'; instance:info %<s shows the holders.".formatted(instance);
   }
 
   /** Describes the holder of each of an instance's slots in use. */

@@ -171,7 +171,7 @@ final class HomeLocator {
   private ServiceException lost(MoveMarker via, String cause) {
     String text =
         via.state() == State.MOVED
-            ? "The metadata store has moved to the instance '%s'. %s See backend:diag, and compare etc/ with that of the server that moved it."
+            ? "The metadata store has moved to the instance '%s'. %s See instance:diag, and compare etc/ with that of the server that moved it."
             : "A move of the metadata store from the instance '%s' was interrupted. %s Start the server that ran home:move.";
     String message = text.formatted(via.peer(), cause);
     if (!message.equals(problem)) {

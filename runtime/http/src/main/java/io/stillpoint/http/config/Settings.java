@@ -110,6 +110,7 @@ public record Settings(
       SCHEMA
           .declare("corsOrigins", listOf(ORIGIN))
           .defaultsTo("")
+          .overriddenBy("stillpoint.http.corsOrigins")
           .describedAs("The origins of the web pages that may send requests.");
 
   private static final Setting<String> REGION =

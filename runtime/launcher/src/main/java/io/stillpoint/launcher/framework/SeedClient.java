@@ -62,7 +62,7 @@ public record SeedClient(BundleContext context) {
           .invoke(context.getService(seeds), (Object[]) arguments);
     } catch (InvocationTargetException e) {
       throw new LaunchException(
-          ExitStatus.FAILED, "cannot load the seed. " + Failures.message(Failures.cause(e)));
+          ExitStatus.FAILED, "the seed is incomplete.\n" + Failures.message(Failures.cause(e)));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

@@ -5,6 +5,8 @@ import static io.stillpoint.protocol.validation.Shape.member;
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.validation.Shape;
 import io.stillpoint.protocol.validation.TypeCheck;
@@ -63,8 +65,30 @@ public record ImportTable(
 
   /** Decodes one {@code {"Item":...}} object of an imported file, or throws PutItem's error. */
   public static Map<String, AttributeValue> item(Json.Obj line) {
-    Map<String, AttributeValue> item = Input.validate(line, LINE).requiredAttributes("Item");
+    Map<String, AttributeValue> item;
+    try {
+      item = Input.validate(line, LINE).requiredAttributes("Item");
+    } catch (ServiceException e) {
+      if (line.get("Item") instanceof Json.Obj attributes) {
+        attributes.members().forEach(ImportTable::checkAttribute);
+      }
+      throw e;
+    }
     Parameters.checkSize(item);
     return item;
+  }
+
+  /** Throws an error that names the attribute, which those of PutItem do not. */
+  private static void checkAttribute(String name, Json value) {
+    try {
+      Input.validate(new Json.Obj(Map.of("Item", new Json.Obj(Map.of(name, value)))), LINE)
+          .requiredAttributes("Item");
+    } catch (ServiceException e) {
+      String hint =
+          e.type() == ErrorType.SERIALIZATION
+              ? ". DynamoDB JSON has a type and text, as in {\"N\": \"42\"}"
+              : "";
+      throw new ServiceException(e.type(), "Attribute '" + name + "': " + e.getMessage() + hint);
+    }
   }
 }

@@ -12,6 +12,7 @@ import io.stillpoint.protocol.json.Json;
 import io.stillpoint.protocol.json.JsonFields;
 import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.ExecuteStatement;
+import io.stillpoint.protocol.model.ImportTable;
 import io.stillpoint.protocol.partiql.BoundStatement;
 import io.stillpoint.protocol.partiql.StatementCache;
 import io.stillpoint.support.audit.Actor;
@@ -113,7 +114,7 @@ public final class ItemAdmin implements Items {
                   .children("KeySchema")
                   .get(0)
                   .text("AttributeName");
-          return Map.of("Item", parse(item), "Expected", new Json.Obj(Map.of(key, ABSENT)));
+          return Map.of("Item", parseItem(item), "Expected", new Json.Obj(Map.of(key, ABSENT)));
         });
   }
 
@@ -124,7 +125,7 @@ public final class ItemAdmin implements Items {
         "UpdateItem",
         basis.table(),
         CHANGED,
-        () -> replacement(parse(basis.key()), readUnchanged(sender, basis), parse(item)));
+        () -> replacement(parse(basis.key()), readUnchanged(sender, basis), parseItem(item)));
   }
 
   private static Map<String, Json> replacement(Json.Obj key, Json.Obj before, Json.Obj after) {
@@ -226,6 +227,13 @@ public final class ItemAdmin implements Items {
 
   private static Bytes encode(Json.Obj item) {
     return new JsonWriter().object().members(item.members()).endObject().toBytes();
+  }
+
+  /** Validates as an import does, whose errors name the attribute. */
+  private static Json.Obj parseItem(String json) {
+    Json.Obj item = parse(json);
+    ImportTable.item(new Json.Obj(Map.of("Item", item)));
+    return item;
   }
 
   private static Json.Obj parse(String json) {

@@ -90,7 +90,7 @@ public final class RecoveryAdmin implements Recovery {
     if (!Wait.until(
         defaultDeadline(), ADMISSION_POLL_INTERVAL, () -> backends.isServing(instance))) {
       throw new AdminException(
-          "The database was accepted, but '%1$s' does not serve yet. See backend:diag %1$s."
+          "The database was accepted, but '%1$s' does not serve yet. See instance:diag %1$s."
               .formatted(instance));
     }
   }
@@ -158,7 +158,7 @@ public final class RecoveryAdmin implements Recovery {
     }
     if (table.registration() != null && remedies.isEmpty()) {
       // An unreachable instance may hold the last complete copy.
-      table.unreachable().forEach(instance -> remedies.add("backend:diag " + instance));
+      table.unreachable().forEach(instance -> remedies.add("instance:diag " + instance));
       if (remedies.isEmpty()) {
         remedies.add(command + " --forget --discard-writes");
       }

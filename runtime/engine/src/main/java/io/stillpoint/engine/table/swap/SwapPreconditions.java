@@ -110,7 +110,7 @@ public final class SwapPreconditions {
           .forEach(other -> violations.add(nameConflict(target, table.name())));
     } catch (ServiceException | StorageException e) {
       violations.add(
-          "Cannot move '%s': '%s' is unavailable; see backend:diag %2$s."
+          "Cannot move '%s': '%s' is unavailable; see instance:diag %2$s."
               .formatted(table.name(), target));
     }
     return violations;

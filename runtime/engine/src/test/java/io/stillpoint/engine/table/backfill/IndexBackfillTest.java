@@ -184,7 +184,9 @@ class IndexBackfillTest {
               StorageEngine.class.getClassLoader(),
               new Class<?>[] {StorageEngine.class},
               (proxy, method, arguments) -> {
-                turns.next();
+                if (!readsWatermark(method.getName(), arguments)) {
+                  turns.next();
+                }
                 if (method.getName().equals("commit")) {
                   arguments[0] = sabotage.apply((Batch) arguments[0]);
                 }
@@ -194,6 +196,14 @@ class IndexBackfillTest {
                   throw e.getCause();
                 }
               });
+    }
+
+    /**
+     * With a turn for each watermark, a write would almost never span a whole step of the backfill.
+     */
+    private static boolean readsWatermark(String method, Object[] arguments) {
+      return method.equals("read")
+          && ((ReadKey) ((List<?>) arguments[1]).get(0)).space() == Spaces.WATERMARKS;
     }
 
     /** Executes the run and describes any index mismatch. Returns an empty string on success. */

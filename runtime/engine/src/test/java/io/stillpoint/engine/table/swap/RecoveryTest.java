@@ -161,7 +161,7 @@ class RecoveryTest {
     cutOver();
     server.loseTable("right", TABLE);
     server.disconnect("left");
-    assertEquals(List.of("backend:diag left"), server.recovery.disagreements().get(0).remedies());
+    assertEquals(List.of("instance:diag left"), server.recovery.disagreements().get(0).remedies());
   }
 
   @Test

@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
 
 /** Shows an instance's properties, limits and gauges. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:info")
+@CommandName("instance:info")
 @Command(
     header = "Shows an instance's properties, limits and current load.",
-    footer = "  backend:info local")
-public final class BackendInfo extends ReadOnlyCommand {
+    footer = "  instance:info local")
+public final class InstanceInfo extends ReadOnlyCommand {
   @Reference volatile Optional<Backends> backendService;
 
   @Parameters(paramLabel = "INSTANCE", description = "The instance to show.")
@@ -35,7 +35,7 @@ public final class BackendInfo extends ReadOnlyCommand {
 
   @Override
   protected String execute() {
-    return output.render(require(backendService).describe(instance), BackendInfo::format);
+    return output.render(require(backendService).describe(instance), InstanceInfo::format);
   }
 
   private static String format(BackendDetails details) {

@@ -29,11 +29,11 @@ import picocli.CommandLine.Parameters;
 
 /** Diagnoses an instance, including one that is configured but never registered with the engine. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
-@CommandName("backend:diag")
+@CommandName("instance:diag")
 @Command(
     header = "Explains why an instance is not serving and what to do.",
-    footer = "  backend:diag local")
-public final class BackendDiag extends ReadOnlyCommand {
+    footer = "  instance:diag local")
+public final class InstanceDiag extends ReadOnlyCommand {
   @Reference volatile Optional<Backends> backendService;
   @Reference volatile Optional<BackendBundles> bundleService;
 
@@ -63,7 +63,7 @@ public final class BackendDiag extends ReadOnlyCommand {
             .filter(row -> row.instance().equals(instance))
             .toList();
     return output.render(
-        diagnose(require(bundleService, PLUGIN_MANAGER), registered), BackendDiag::format);
+        diagnose(require(bundleService, PLUGIN_MANAGER), registered), InstanceDiag::format);
   }
 
   /** {@code registered} has several elements if several services claim the instance name. */
