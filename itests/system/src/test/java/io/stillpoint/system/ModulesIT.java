@@ -37,7 +37,7 @@ class ModulesIT {
 
   /** The modules that the engine's bundle joins. The bundle itself has no descriptor. */
   private static final List<Path> ENGINE_MODULES =
-      Stream.of("engine", "backup", "migration")
+      Stream.of("engine", "backup", "migration", "triggers")
           .map(
               name ->
                   Path.of(System.getProperty("stillpoint.root"), "runtime", name, "target/classes"))

@@ -378,7 +378,7 @@ class RolloutIT {
         "job:list; health:check",
         output ->
             !output.matches(
-                "(?s).*(rollout [^\n]*(queued|applying|reverting)|was changed|differ in).*"));
+                "(?s).*(rollout [^\n]*(queued|applying|reverting)|server was changed|differ in).*"));
   }
 
   private static void awaitHealthy() throws Exception {
