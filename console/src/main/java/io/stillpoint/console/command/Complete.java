@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.support.config.Suggestions;
 import io.stillpoint.triggers.admin.Triggers;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -123,7 +124,7 @@ public final class Complete extends ReadOnlyCommand {
         List<String> known = values(argument);
         argument
             .originalStringValues()
-            .forEach(typed -> lines.append(CommandNames.suggest(typed, known)));
+            .forEach(typed -> lines.append(Suggestions.lineFor(typed, known)));
       }
     }
     return lines.toString();

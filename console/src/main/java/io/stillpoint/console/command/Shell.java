@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Lookups;
+import io.stillpoint.support.config.Suggestions;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -163,13 +164,13 @@ public final class Shell {
    * Returns a new line with the commands that are spelled like an unknown one, or an empty string.
    */
   public String suggestCommand(String name) {
-    return CommandNames.suggest(name, commandNames());
+    return Suggestions.lineFor(name, commandNames());
   }
 
   private static String suggestOption(ParameterException error) {
     return error instanceof CommandLine.UnmatchedArgumentException unmatched
             && unmatched.isUnknownOption()
-        ? CommandNames.suggest(
+        ? Suggestions.lineFor(
             unmatched.getUnmatched().get(0).split("=", 2)[0],
             List.copyOf(error.getCommandLine().getCommandSpec().optionsMap().keySet()))
         : "";

@@ -39,7 +39,6 @@ import picocli.CommandLine.Parameters;
         "  trigger:create Music --url http://127.0.0.1:9000/2015-03-31/functions/function/invocations")
 public final class TriggerCreate extends ShellCommand {
   private static final int DEFAULT_RETRIES = 5;
-  private static final String FILE = "file:";
 
   @Reference volatile Optional<Triggers> triggerService;
 
@@ -125,10 +124,9 @@ public final class TriggerCreate extends ShellCommand {
 
   private String secretReference() {
     try {
-      String reference = SecretReference.parse("--secret", secret).toString();
-      return reference.startsWith(FILE)
-          ? FILE + invoker().resolve(reference.substring(FILE.length()))
-          : reference;
+      return SecretReference.parse("--secret", secret)
+          .withResolvedPath(invoker()::resolve)
+          .toString();
     } catch (IllegalArgumentException e) {
       throw usageError(e.getMessage() + ".");
     }

@@ -5,6 +5,7 @@ import static io.stillpoint.launcher.error.LaunchException.usage;
 import io.stillpoint.launcher.Invocation.Verb;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.Suggestions;
 import io.stillpoint.support.config.SuppliedKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Declares and validates the launcher's options. Before the first build, {@code bin/stillpoint}
@@ -138,11 +140,16 @@ final class LauncherOptions {
   /** Parses a command line that is not a valid shell command; see {@link Invocation#parse}. */
   static Invocation parse(String... args) throws LaunchException {
     LauncherOptions options = new LauncherOptions();
+    CommandLine parser = new CommandLine(options);
     try {
-      new CommandLine(options)
+      parser
           .setExpandAtFiles(false)
           .setOverwrittenOptionsAllowed(true)
           .parseArgs(DynamoDbLocalFlags.translate(args));
+    } catch (UnmatchedArgumentException e) {
+      String typed = e.getUnmatched().get(0).replaceFirst("=.*", "");
+      List<String> known = List.copyOf(parser.getCommandSpec().optionsMap().keySet());
+      throw usage(e.getMessage() + "." + Suggestions.lineFor(typed, known).replace('\n', ' '));
     } catch (ParameterException e) {
       throw usage(e.getMessage() + ".");
     }

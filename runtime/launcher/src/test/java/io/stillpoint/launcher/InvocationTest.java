@@ -63,7 +63,8 @@ class InvocationTest {
   @CsvSource(
       delimiter = '=',
       value = {
-        "--prot = Unknown option: '--prot'.",
+        "--sead = Unknown option: '--sead'. Did you mean --seed?",
+        "--quickly = Unknown option: '--quickly'.",
         "begin = Unknown command 'begin'.",
         "start stop = Unexpected argument 'stop'.",
         "exec = exec needs a command, for example: exec 'table:list'.",

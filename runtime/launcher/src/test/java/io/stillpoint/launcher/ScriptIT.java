@@ -133,9 +133,9 @@ class ScriptIT {
     assertEquals(0, version.awaitExit(), version::transcript);
     assertTrue(version.out().get(0).startsWith("Stillpoint 7.8 on Java "), version::transcript);
     assertFails(
-        stillpoint.run(List.of(script, "--prot", "1")),
+        stillpoint.run(List.of(script, "--quickly")),
         2,
-        "Unknown option: '--prot'. See --help for usage.");
+        "Unknown option: '--quickly'. See --help for usage.");
 
     StillpointProcess start = stillpoint.run(List.of(script, "--instant-tables", "--port=0"));
     assertEquals(1, start.awaitExit(), start::transcript);

@@ -24,6 +24,9 @@ sealed interface Outcome {
   /** The event has not reached a function, so no record is to blame. */
   record Unreachable(String reason) implements Outcome {}
 
+  /** The event was not sent, because another server may have taken over since it was read. */
+  record Withheld() implements Outcome {}
+
   /** Posts an event. Blocks. */
   static Outcome of(FunctionTransport transport, Definition target, Event event) {
     try {

@@ -117,7 +117,7 @@ final class ShardDelivery implements AutoCloseable {
             try {
               outcome.complete(
                   ready.stale().hasPassed()
-                      ? new Outcome.Unreachable("this server was held up")
+                      ? new Outcome.Withheld()
                       : Outcome.of(context.transport(), trigger.definition(), ready.event()));
             } finally {
               outcome.complete(new Outcome.Unreachable("the call failed unexpectedly"));
@@ -213,6 +213,8 @@ final class ShardDelivery implements AutoCloseable {
     int size = event.records().size();
     if (outcome instanceof Outcome.Unreachable unreachable) {
       retry("Cannot reach the function: " + unreachable.reason() + ".");
+    } else if (outcome instanceof Outcome.Withheld) {
+      retry("This server was too slow to send an event, and reads it again.");
     } else if (outcome instanceof Outcome.Failed failed) {
       onFunctionError(event, failed);
     } else {

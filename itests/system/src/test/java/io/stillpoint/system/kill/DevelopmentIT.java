@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,29 @@ class DevelopmentIT {
               .get("token")
               .asText());
       assertContains(DIGITS, post("items/open", Map.of("key", KEY)).toString());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void endsLoadAtStartTimeoutAndCompletesItOnNextStart() throws Exception {
+    int items = 3_000;
+    Files.write(
+        seed.resolve("Orders.json"),
+        IntStream.range(0, items).mapToObj(id -> json("{'id':'" + id + "'}")).toList());
+    Files.writeString(
+        Files.createDirectory(data.resolve("etc")).resolve("io.stillpoint.backup.cfg"), "rate=50");
+
+    AssertionError exit =
+        assertThrows(
+            AssertionError.class,
+            () ->
+                ServerProcess.startWith("--data=" + data, "--seed=" + seed, "--start-timeout=40"));
+
+    assertContains("not ready after 40 s: waiting for the seed", exit.getMessage());
+    try (ServerProcess server = ServerProcess.startWith("--data=" + data, "--seed=" + seed);
+        DynamoDbClient sdk = Workloads.connect(server)) {
+      assertEquals(items, sdk.scan(scan -> scan.tableName("Orders")).count());
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,16 @@ public final class SecretReference {
       return value;
     }
     return null;
+  }
+
+  /**
+   * Returns a reference to the file that a resolver finds for this one's path. Any other reference
+   * is returned as it is.
+   */
+  public SecretReference withResolvedPath(Function<String, Path> resolver) {
+    return reference.startsWith(FILE)
+        ? new SecretReference(FILE + resolver.apply(reference.substring(FILE.length())))
+        : this;
   }
 
   /** Returns the reference, which is safe to log. */

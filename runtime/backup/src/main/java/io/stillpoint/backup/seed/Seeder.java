@@ -47,6 +47,9 @@ public final class Seeder implements Seeds {
   private static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final Set<TableStatus> UNSETTLED =
+      Set.of(TableStatus.CREATING, TableStatus.DELETING);
 
   private final BundleContext context;
   private final FeatureHost host;
@@ -154,19 +157,20 @@ public final class Seeder implements Seeds {
 
   /** Waits while a table is being created or deleted, and returns whether it exists. */
   private boolean awaitSettled(String name) {
+    if (!Wait.until(
+        Deadline.after(TIMEOUT),
+        POLL_INTERVAL,
+        () -> statusOf(name).filter(UNSETTLED::contains).isEmpty())) {
+      throw new AdminException(
+          "Table '" + name + "' is still being created or deleted; see table:list.");
+    }
+    return statusOf(name).isPresent();
+  }
+
+  private Optional<TableStatus> statusOf(String name) {
     return retry(
-        () -> {
-          Optional<TableStatus> status =
-              tables
-                  .findIfPresent(ACCOUNT, TableRef.of(name), TableData.defaultDeadline())
-                  .map(TableInfo::status);
-          if (status
-              .filter(Set.of(TableStatus.CREATING, TableStatus.DELETING)::contains)
-              .isPresent()) {
-            throw new TransientException("Table '" + name + "' is still " + status.get() + ".");
-          }
-          return status.isPresent();
-        });
+            () -> tables.findIfPresent(ACCOUNT, TableRef.of(name), TableData.defaultDeadline()))
+        .map(TableInfo::status);
   }
 
   @Override
@@ -183,9 +187,9 @@ public final class Seeder implements Seeds {
               .jobs()
               .active(job -> job.kind() != BackupJob.Kind.DELETE)
               .forEach(job -> service.jobs().cancel(job.id()));
-          for (TableRegistration table : host.registrations()) {
-            awaitSettled(retry(() -> delete(table)));
-          }
+          List<String> deleting =
+              host.registrations().stream().map(table -> retry(() -> delete(table))).toList();
+          deleting.forEach(this::awaitSettled);
           host.discardDeletedStreams();
           return loadAll(seed, List.of("Deleted all tables."));
         });

@@ -4,6 +4,7 @@ import io.stillpoint.launcher.data.DefaultFiles;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.Development;
 import io.stillpoint.support.config.IdentityFile;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -161,8 +164,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
       // Throws if the listener has failed. The probes of a waiting server depend on it.
       adminAddress(context);
       if (seed != null && storage.ready() && engine.ready() && seeds.isAvailable()) {
-        progress.waitingFor("the seed " + seed, ExitStatus.FAILED);
-        seeds.load(Path.of(seed)).forEach(progress::report);
+        loadSeed(seeds, Path.of(seed), progress).forEach(progress::report);
         seeds.announceLoaded();
         seed = null;
       }
@@ -178,6 +180,26 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
               .orElseThrow();
       progress.waitingFor(missing.text(), missing.status());
       awaitChange(seen, StartupProgress.POLL_INTERVAL.toNanos());
+    }
+  }
+
+  /** Loads on another thread, so that this one can report the wait and enforce its limit. */
+  private List<String> loadSeed(SeedClient seeds, Path folder, StartupProgress progress)
+      throws LaunchException, InterruptedException {
+    FutureTask<List<String>> loading = new FutureTask<>(() -> seeds.load(folder));
+    Thread loader = Threads.start("stillpoint-seed", loading);
+    try {
+      while (!loading.isDone()) {
+        requireActive();
+        progress.waitingFor("the seed " + folder + "; see job:list", ExitStatus.FAILED);
+        loader.join(StartupProgress.POLL_INTERVAL.toMillis());
+      }
+      return loading.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof LaunchException failure) {
+        throw failure;
+      }
+      throw new IllegalStateException(e.getCause());
     }
   }
 
