@@ -2,6 +2,7 @@ package io.stillpoint.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromN;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
@@ -10,6 +11,7 @@ import io.stillpoint.examples.cities.CitiesTable;
 import io.stillpoint.examples.cities.Place;
 import io.stillpoint.examples.cities.Places;
 import io.stillpoint.system.kill.ServerProcess;
+import io.stillpoint.system.kill.Workloads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.LimitExceededException;
 import software.amazon.awssdk.services.dynamodb.model.OperationType;
 import software.amazon.awssdk.services.dynamodb.model.QueryResponse;
 import software.amazon.awssdk.services.dynamodb.model.SearchVectorsResponse;
@@ -80,8 +83,20 @@ class BaselineIT {
         assertEquals(songs.subList(0, 2), songs(client, "Backup"));
         assertEquals(songs, songs(client, "Archive").subList(0, 3));
         assertEquals(4, songs(client, "Archive").size());
+        if (!file.getParent().endsWith("0.0.1")) {
+          assertKeepsSignedRecords(server, client);
+        }
       }
     }
+  }
+
+  /** The sample has a trigger without a function, and a shared limit of three tables. */
+  private static void assertKeepsSignedRecords(ServerProcess server, DynamoDbClient client)
+      throws Exception {
+    Workloads.await(
+        "the trigger posts the deletion",
+        () -> server.command("trigger:list").contains("Cannot reach the function"));
+    assertThrows(LimitExceededException.class, () -> TestTable.withHashKey(client, "fourth"));
   }
 
   private static List<Map<String, AttributeValue>> songs(DynamoDbClient client, String table) {
