@@ -87,8 +87,18 @@ final class BundleControl {
             refreshed.countDown();
           }
         });
-    assertTrue(refreshed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS), "the refresh completes");
+    assertTrue(
+        refreshed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS),
+        () -> "the refresh has not completed: " + refreshStack());
     awaitServing();
+  }
+
+  /** Tells a blocked refresh from a slow one. */
+  private static List<StackTraceElement> refreshStack() {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(thread -> thread.getKey().getName().equals("FelixFrameworkWiring"))
+        .flatMap(thread -> Arrays.stream(thread.getValue()))
+        .toList();
   }
 
   /** Asserts that every tracked class loader can be garbage collected. */

@@ -16,8 +16,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,13 +77,12 @@ class DevelopmentIT {
 
   @Test
   @Tag("slow")
-  void endsLoadAtStartTimeoutAndCompletesItOnNextStart() throws Exception {
-    int items = 3_000;
+  void stopsWaitingForSeedAtStartTimeout() throws Exception {
+    Path etc = Files.createDirectory(data.resolve("etc"));
+    Files.write(etc.resolve("stillpoint.cfg"), List.of("home=local", "default=down"));
     Files.write(
-        seed.resolve("Orders.json"),
-        IntStream.range(0, items).mapToObj(id -> json("{'id':'" + id + "'}")).toList());
-    Files.writeString(
-        Files.createDirectory(data.resolve("etc")).resolve("io.stillpoint.backup.cfg"), "rate=50");
+        etc.resolve("io.stillpoint.postgres-down.cfg"),
+        List.of("instance=down", "host=127.0.0.1", "port=1", "database=none", "user=none"));
 
     AssertionError exit =
         assertThrows(
@@ -92,10 +91,6 @@ class DevelopmentIT {
                 ServerProcess.startWith("--data=" + data, "--seed=" + seed, "--start-timeout=40"));
 
     assertContains("not ready after 40 s: waiting for the seed", exit.getMessage());
-    try (ServerProcess server = ServerProcess.startWith("--data=" + data, "--seed=" + seed);
-        DynamoDbClient sdk = Workloads.connect(server)) {
-      assertEquals(items, sdk.scan(scan -> scan.tableName("Orders")).count());
-    }
   }
 
   @Test

@@ -83,7 +83,9 @@ class AttackIT {
     }
   }
 
+  /** An honest client waits behind thousands of handshakes, so this needs idle processors. */
   @Test
+  @Tag("speed")
   void withTls() throws Exception {
     Pem pem = Pem.generate(data, "localhost", "-1d", 30);
     Path file = Files.writeString(data.resolve("tls.pem"), pem.certificate() + pem.key());

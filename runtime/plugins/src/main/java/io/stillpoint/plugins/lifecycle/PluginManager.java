@@ -55,7 +55,8 @@ public final class PluginManager implements Plugins {
   /** Allows two polls and an install within one second (RT-2). */
   private static final long POLL_INTERVAL_MILLIS = 200;
 
-  private static final long LOCK_TIMEOUT_SECONDS = 5;
+  /** A command may have to wait for the first poll after a start, which reads every jar in full. */
+  private static final long LOCK_TIMEOUT_SECONDS = 60;
 
   private final InstanceControl engine;
   private final BackendBundles bundles;
