@@ -224,8 +224,12 @@ class FaultyBackendIT {
   void quarantinesBackendAfterRepeatedErrors() throws Exception {
     FaultyInstance failing = faulty("erring").installWithTable(files);
     failing.inject("throw an Error");
-    for (int i = 0; i < 5; i++) {
-      assertEquals(500, status(failing));
+    assertEquals(500, status(failing));
+    for (int i = 1; i < 5; i++) {
+      int status = status(failing);
+      // The server's background reads fail too, and count toward the five.
+      boolean tripped = (int) quarantineSummary("erring").call("failures") >= 5;
+      assertTrue(status == 500 || (status == 503 && tripped), "status " + status);
     }
     assertQuarantined(failing, "threw java.lang.StackOverflowError: injected fault in read");
     lift(failing);
