@@ -32,6 +32,7 @@ final class MongoUnderTest implements BackendUnderTest {
   private final String uri;
   private final MongoDatabase database;
   private final Ending onDelete;
+  private final Runnable drop;
 
   /** Uses the replica set. */
   MongoUnderTest() {
@@ -39,6 +40,7 @@ final class MongoUnderTest implements BackendUnderTest {
     uri = MongoTestServer.uri();
     database = MongoTestServer.database(MongoTestServer.createDatabase());
     onDelete = Ending.COMPLETE;
+    drop = () -> MongoTestServer.dropDatabase(database.getName());
   }
 
   /** Uses a sharded cluster. */
@@ -49,6 +51,7 @@ final class MongoUnderTest implements BackendUnderTest {
     uri = cluster.uri();
     database = cluster.database("test_" + UUID.randomUUID());
     onDelete = Ending.ONE_ERROR;
+    drop = database::drop;
   }
 
   @Override
@@ -117,7 +120,7 @@ final class MongoUnderTest implements BackendUnderTest {
 
   @Override
   public void close() {
-    database.drop();
+    drop.run();
   }
 
   private record OpenInstance(MongoInstance mongo, Optional<SnapshotHooks> hooks)
