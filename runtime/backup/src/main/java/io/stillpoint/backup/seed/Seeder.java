@@ -47,7 +47,6 @@ public final class Seeder implements Seeds {
   private static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Set<TableStatus> UNSETTLED =
       Set.of(TableStatus.CREATING, TableStatus.DELETING);
 
@@ -157,20 +156,17 @@ public final class Seeder implements Seeds {
 
   /** Waits while a table is being created or deleted, and returns whether it exists. */
   private boolean awaitSettled(String name) {
-    if (!Wait.until(
-        Deadline.after(TIMEOUT),
-        POLL_INTERVAL,
-        () -> statusOf(name).filter(UNSETTLED::contains).isEmpty())) {
-      throw new AdminException(
-          "Table '" + name + "' is still being created or deleted; see table:list.");
-    }
-    return statusOf(name).isPresent();
-  }
-
-  private Optional<TableStatus> statusOf(String name) {
     return retry(
-            () -> tables.findIfPresent(ACCOUNT, TableRef.of(name), TableData.defaultDeadline()))
-        .map(TableInfo::status);
+        () -> {
+          Optional<TableStatus> status =
+              tables
+                  .findIfPresent(ACCOUNT, TableRef.of(name), TableData.defaultDeadline())
+                  .map(TableInfo::status);
+          if (status.filter(UNSETTLED::contains).isPresent()) {
+            throw new TransientException("Table '" + name + "' is still " + status.get() + ".");
+          }
+          return status.isPresent();
+        });
   }
 
   @Override
