@@ -210,17 +210,17 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   private void onOutcome(Event event, Outcome outcome) {
-    int size = event.records().size();
-    if (outcome instanceof Outcome.Unreachable unreachable) {
-      retry("Cannot reach the function: " + unreachable.reason() + ".");
-    } else if (outcome instanceof Outcome.Withheld) {
-      retry("This server was too slow to send an event, and reads it again.");
-    } else if (outcome instanceof Outcome.Failed failed) {
-      onFunctionError(event, failed);
-    } else {
+    if (outcome instanceof Outcome.Processed) {
+      int size = event.records().size();
       advanceTo(state.afterDelivery(event.records().get(size - 1).end(), size));
       pause(size < batchSize ? BATCHING_PAUSE : Duration.ZERO);
       batchSize = Math.min(trigger.definition().batchSize(), 2 * batchSize);
+    } else if (outcome instanceof Outcome.Failed failed) {
+      onFunctionError(event, failed);
+    } else if (outcome instanceof Outcome.Unreachable unreachable) {
+      retry("Cannot reach the function: " + unreachable.reason() + ".");
+    } else {
+      retry("This server was too slow to send an event, and reads it again.");
     }
   }
 
