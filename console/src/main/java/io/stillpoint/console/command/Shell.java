@@ -170,9 +170,11 @@ public final class Shell {
   private static String suggestOption(ParameterException error) {
     return error instanceof CommandLine.UnmatchedArgumentException unmatched
             && unmatched.isUnknownOption()
-        ? Suggestions.lineFor(
-            unmatched.getUnmatched().get(0).split("=", 2)[0],
-            List.copyOf(error.getCommandLine().getCommandSpec().optionsMap().keySet()))
+        ? Suggestions.forOption(
+                unmatched.getUnmatched().get(0),
+                error.getCommandLine().getCommandSpec().optionsMap().keySet())
+            .map("\n"::concat)
+            .orElse("")
         : "";
   }
 

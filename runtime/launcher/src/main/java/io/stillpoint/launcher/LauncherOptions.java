@@ -147,9 +147,10 @@ final class LauncherOptions {
           .setOverwrittenOptionsAllowed(true)
           .parseArgs(DynamoDbLocalFlags.translate(args));
     } catch (UnmatchedArgumentException e) {
-      String typed = e.getUnmatched().get(0).replaceFirst("=.*", "");
-      List<String> known = List.copyOf(parser.getCommandSpec().optionsMap().keySet());
-      throw usage(e.getMessage() + "." + Suggestions.lineFor(typed, known).replace('\n', ' '));
+      Optional<String> suggestion =
+          Suggestions.forOption(
+              e.getUnmatched().get(0), parser.getCommandSpec().optionsMap().keySet());
+      throw usage(e.getMessage() + "." + suggestion.map(" "::concat).orElse(""));
     } catch (ParameterException e) {
       throw usage(e.getMessage() + ".");
     }

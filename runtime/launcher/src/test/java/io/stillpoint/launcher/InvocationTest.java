@@ -64,6 +64,7 @@ class InvocationTest {
       delimiter = '=',
       value = {
         "--sead = Unknown option: '--sead'. Did you mean --seed?",
+        "--prot = Unknown option: '--prot'. Did you mean --port?",
         "--quickly = Unknown option: '--quickly'.",
         "begin = Unknown command 'begin'.",
         "start stop = Unexpected argument 'stop'.",

@@ -283,7 +283,10 @@ class StartupFailureIT {
   @Test
   void rejectsInvalidCommandLine() throws Exception {
     assertStartFails(
-        2, "Unknown option: '--prt'. Did you mean --port? See --help for usage.", "--prt", "8000");
+        2,
+        "Unknown option: '--prot'. Did you mean --port? See --help for usage.",
+        "--prot",
+        "8000");
     assertStartFails(2, "--in-memory and --data cannot be combined.", "--in-memory", "--data", "d");
   }
 

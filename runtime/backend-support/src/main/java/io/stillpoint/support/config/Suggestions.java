@@ -1,8 +1,10 @@
 package io.stillpoint.support.config;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,8 +21,20 @@ public final class Suggestions {
    * known, or none is near.
    */
   public static String lineFor(String typed, List<String> known) {
+    return question(typed, known).map("\n"::concat).orElse("");
+  }
+
+  /**
+   * Returns a question that suggests the options nearest to an unknown argument, which may end in
+   * {@code =VALUE}. It is empty if none is near.
+   */
+  public static Optional<String> forOption(String argument, Collection<String> options) {
+    return question(argument.split("=", 2)[0], options);
+  }
+
+  private static Optional<String> question(String typed, Collection<String> known) {
     if (known.contains(typed) || typed.length() > MAX_NAME_LENGTH) {
-      return "";
+      return Optional.empty();
     }
     NavigableMap<Integer, List<String>> byDistance =
         new TreeMap<>(
@@ -33,24 +47,32 @@ public final class Suggestions {
     boolean near =
         !byDistance.isEmpty() && byDistance.firstKey() <= Math.min(3, (typed.length() + 1) / 3);
     return near
-        ? byDistance.firstEntry().getValue().stream()
-            .limit(MAX_SUGGESTIONS)
-            .collect(Collectors.joining(" or ", "\nDid you mean ", "?"))
-        : "";
+        ? Optional.of(
+            byDistance.firstEntry().getValue().stream()
+                .limit(MAX_SUGGESTIONS)
+                .collect(Collectors.joining(" or ", "Did you mean ", "?")))
+        : Optional.empty();
   }
 
-  /** Returns the Levenshtein distance. */
+  /** Returns the optimal string alignment distance, in which swapped neighbors are one edit. */
   private static int distance(String from, String to) {
-    int[] previous = IntStream.rangeClosed(0, to.length()).toArray();
+    int[][] edits = new int[from.length() + 1][to.length() + 1];
+    edits[0] = IntStream.rangeClosed(0, to.length()).toArray();
     for (int i = 1; i <= from.length(); i++) {
-      int[] row = new int[previous.length];
-      row[0] = i;
-      for (int j = 1; j < row.length; j++) {
-        int substitution = previous[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-        row[j] = Math.min(substitution, Math.min(previous[j], row[j - 1]) + 1);
+      edits[i][0] = i;
+      for (int j = 1; j <= to.length(); j++) {
+        int substitution = edits[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+        edits[i][j] = Math.min(substitution, Math.min(edits[i - 1][j], edits[i][j - 1]) + 1);
+        boolean swapped =
+            i > 1
+                && j > 1
+                && from.charAt(i - 1) == to.charAt(j - 2)
+                && from.charAt(i - 2) == to.charAt(j - 1);
+        if (swapped) {
+          edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
+        }
       }
-      previous = row;
     }
-    return previous[to.length()];
+    return edits[from.length()][to.length()];
   }
 }
