@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,10 @@ import org.junit.jupiter.api.Test;
 public abstract class JobQueueContract extends CoordinationContractTest {
   private static final int WORKERS = 8;
   private static final int JOBS = 400;
+
+  /** For each worker. With more, a race's time limit would demand a rate of the backend. */
+  private static final int CLAIMS_PER_RACE = 5;
+
   private static final Duration LEASE = Duration.ofSeconds(1);
 
   /** Allowance for rounding and for skew between the database's clock and this process's clock. */
@@ -187,21 +192,12 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     }
     Map<String, Integer> claims = new ConcurrentHashMap<>();
     Map<String, Integer> completions = new ConcurrentHashMap<>();
-    Race.run(
-        WORKERS,
-        worker ->
-            () -> {
-              String name = "w" + worker;
-              for (Optional<Claim> claim = claim(name, ONE_HOUR);
-                  claim.isPresent();
-                  claim = claim(name, ONE_HOUR)) {
-                claims.merge(claim.get().job().id(), 1, Integer::sum);
-                if (jobs().complete(claim.get().token(), text(name), defaultDeadline())) {
-                  completions.merge(claim.get().job().id(), 1, Integer::sum);
-                }
-              }
-              return null;
-            });
+    int claimedBefore;
+    do {
+      claimedBefore = claims.size();
+      Race.run(
+          WORKERS, worker -> Executors.callable(() -> work("w" + worker, claims, completions)));
+    } while (claims.size() > claimedBefore);
     require(
         "COORD-5/claimed-once",
         "no job is claimed twice within its lease",
@@ -213,6 +209,19 @@ public abstract class JobQueueContract extends CoordinationContractTest {
         "no job is completed twice",
         completions.values().stream().allMatch(count -> count == 1),
         () -> completions);
+  }
+
+  private void work(String worker, Map<String, Integer> claims, Map<String, Integer> completions) {
+    for (int i = 0; i < CLAIMS_PER_RACE; i++) {
+      Claim claim = claim(worker, ONE_HOUR).orElse(null);
+      if (claim == null) {
+        return;
+      }
+      claims.merge(claim.job().id(), 1, Integer::sum);
+      if (jobs().complete(claim.token(), text(worker), defaultDeadline())) {
+        completions.merge(claim.job().id(), 1, Integer::sum);
+      }
+    }
   }
 
   @Test
