@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -337,12 +338,11 @@ class CommitterTest {
                 + LockStripes.tableLock(created.id())
                 + ")::text)");
       }
-      for (StoredTable each : locked) {
-        Change put = Change.put(each.id(), Spaces.ITEMS, key("a"), Expectation.any(), VALUE);
-        Batch batch = new Batch(WriteId.fresh(), List.of(each.at()), List.of(put));
-        succeeding.add(
-            fixture.storage().commit(batch, TestTable.defaultDeadline()).toCompletableFuture());
-      }
+      // These cannot join a mixed group, so they take all permits to wait for a table.
+      locked.forEach(each -> succeeding.add(startPuts(each, "b", "c")));
+      assertApplied(
+          startIndexedInsert("first"), "[DDB-11/table-waiters] another table gets a connection");
+      locked.forEach(each -> succeeding.add(startPuts(each, "a")));
       // Several writes, so that the blocked groups have time to take their connections.
       for (int i = 0; i < MANY; i++) {
         assertApplied(
@@ -354,6 +354,15 @@ class CommitterTest {
           "[DDB-11/evaluated] the batches wait");
     }
     assertAllApplied("the batches are applied after their wait");
+  }
+
+  private CompletableFuture<CommitOutcome> startPuts(StoredTable target, String... keys) {
+    List<Change> puts =
+        Stream.of(keys)
+            .map(key -> Change.put(target.id(), Spaces.ITEMS, key(key), Expectation.any(), VALUE))
+            .toList();
+    Batch batch = new Batch(WriteId.fresh(), List.of(target.at()), puts);
+    return fixture.storage().commit(batch, TestTable.defaultDeadline()).toCompletableFuture();
   }
 
   private static void signalWaiters(Connection holder, String function) throws SQLException {

@@ -132,6 +132,14 @@ final class PostgresBatchMutants {
                 "pg_try_advisory_xact_lock_shared(?)",
                 "?::bigint IS NOT NULL"),
         Mutant.ofPostgres(
+                "mixed group skips the table-wide lock",
+                GROUPS + "largeBatchOnManyTablesSparesThePool",
+                "DDB-11/evaluated")
+            .edit(
+                "database/Migrations.java",
+                "pg_try_advisory_xact_lock_shared(table_locks[i])",
+                "true"),
+        Mutant.ofPostgres(
                 "batch accepts a stale revision",
                 CONTRACT + "Catalogs#rejectsBatchWithStaleRevision",
                 "DDB-5/fence")
