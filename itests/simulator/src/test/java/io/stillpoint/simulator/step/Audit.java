@@ -176,8 +176,7 @@ record Audit(Simulation simulation, Site site) {
     }
     if (table.has(Setting.STREAM)) {
       new Streams(simulation, site).consume(table).require();
-      table.trigger.ifPresent(
-          trigger -> new TriggerCommands(simulation, site).audit(table, trigger));
+      new TriggerCommands(simulation, site).audit(table);
     }
   }
 }

@@ -50,6 +50,7 @@ final class Faults {
   private boolean homeIsMoving;
   private Optional<Damage> damage = Optional.empty();
   private Optional<Duration> firstWrongClock = Optional.empty();
+  private boolean hadPause;
 
   /** The sum of all steps that have put a clock behind. */
   private Duration totalSetback = Duration.ZERO;
@@ -121,6 +122,7 @@ final class Faults {
       }
       case PAUSE -> {
         caller.process().pause();
+        hadPause = true;
         begin(fault, caller.toString(), caller.process()::resume);
       }
       case FAILED_COMMITS -> disruptDatabase(fault, caller, destination, Failure.FAILED_WRITES);
@@ -331,6 +333,10 @@ final class Faults {
 
   boolean hadWrongClock() {
     return firstWrongClock.isPresent();
+  }
+
+  boolean hadPause() {
+    return hadPause;
   }
 
   List<Fault> active() {

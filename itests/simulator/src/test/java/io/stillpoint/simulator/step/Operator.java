@@ -19,6 +19,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Setting;
+import io.stillpoint.simulator.model.Table;
 import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.world.Instance;
@@ -55,7 +56,8 @@ final class Operator {
   private static final Pattern STRANDED =
       Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
   private static final Pattern FAILED_JOB = Pattern.compile("^The last (backup|verification) of");
-  private static final Pattern LAGGING_JOB = Pattern.compile(" is stalled\\. |^The migration of");
+  private static final Pattern LAGGING_JOB =
+      Pattern.compile(" is stalled\\. |^The migration of|^trigger-");
   private static final Pattern FUTURE_ARCHIVE = Pattern.compile("s ahead of this server's clock");
 
   private final Simulation simulation;
@@ -186,17 +188,10 @@ final class Operator {
               simulation.log("delete %s*", prefix);
               site.deployment.store().deleteAll(prefix);
             });
-    if (STRANDED.matcher(warning).find()) {
-      requireDamage(warning);
-      STRANDED
-          .matcher(warning)
-          .results()
-          .map(match -> new TableName(match.group(2), match.group(1)))
-          .forEach(
-              table ->
-                  simulation.remedy(
-                      "DeleteTable " + table, () -> site.request(table, "DeleteTable", "")));
-    }
+    STRANDED
+        .matcher(warning)
+        .results()
+        .forEach(match -> deleteStranded(new TableName(match.group(2), match.group(1)), warning));
     if (warning.contains("run deployment:repair")) {
       requireDamage(warning);
       simulation.remedy(
@@ -212,6 +207,18 @@ final class Operator {
               simulation.log("set home=%s on %s", home, server);
               server.setHome(home);
             });
+  }
+
+  private void deleteStranded(TableName table, String warning) {
+    // A paused server can create a table after its job has given up. See known-problems.md.
+    boolean createdLate =
+        simulation.faults.hadPause()
+            && site.model.tables.get(table) instanceof Table.Creating creating
+            && !creating.acknowledged();
+    if (!createdLate) {
+      requireDamage(warning);
+    }
+    simulation.remedy("DeleteTable " + table, () -> site.request(table, "DeleteTable", ""));
   }
 
   private static Optional<String> find(Pattern remedy, String text) {

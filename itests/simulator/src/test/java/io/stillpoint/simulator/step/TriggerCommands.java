@@ -1,11 +1,13 @@
 package io.stillpoint.simulator.step;
 
+import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.StreamConsumer;
 import io.stillpoint.simulator.model.TableVersions;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,23 +53,41 @@ record TriggerCommands(Simulation simulation, Site site) {
   /** Follows the remedy that a trigger names. */
   void attend(Triggers.Summary trigger) {
     if (trigger.state() == Triggers.State.GAP) {
+      // No audit waits for a trigger that a command with an unknown outcome has left behind.
+      Optional<LiveTable> table = tableOf(trigger);
       Violation.require(
-          simulation.damageCount() > 0,
+          simulation.damageCount() > 0 || table.isEmpty(),
           Violation.Rule.STREAM,
           "%s has a gap without damage",
           trigger);
       simulation.remedy(
           "trigger:accept " + trigger.id(),
           () -> site.run(Triggers.class, triggers -> triggers.acceptGap(trigger.id())));
+      table.ifPresent(live -> live.trigger = live.trigger.map(this::withoutExpiredChanges));
     } else if (trigger.problem().contains("trigger:delete")) {
       delete(trigger.id());
     }
   }
 
-  /** Waits until the function has all changes, each item's in order. */
-  void audit(LiveTable table, LiveTable.Trigger trigger) {
+  private Optional<LiveTable> tableOf(Triggers.Summary trigger) {
+    return site.model.liveTables().stream()
+        .filter(table -> table.trigger.filter(known -> known.id().equals(trigger.id())).isPresent())
+        .findAny();
+  }
+
+  private LiveTable.Trigger withoutExpiredChanges(LiveTable.Trigger trigger) {
+    Duration oldest = simulation.now().minus(StreamDefinition.RETENTION);
+    return new LiveTable.Trigger(
+        trigger.id(), trigger.url(), Collections.max(List.of(trigger.since(), oldest)));
+  }
+
+  /**
+   * Waits until the function of a table's trigger, if any, has all changes, each item's in order.
+   */
+  void audit(LiveTable table) {
     Duration end = simulation.now().plus(PATIENCE);
-    while (true) {
+    while (table.trigger.isPresent()) {
+      LiveTable.Trigger trigger = table.trigger.get();
       List<TableVersions.ItemChange> received =
           site.deployment.functions().recordsOf(trigger.url()).stream()
               .flatMap(record -> Streams.changeOf(record).stream())
