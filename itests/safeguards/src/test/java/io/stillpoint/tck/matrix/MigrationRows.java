@@ -16,6 +16,8 @@ final class MigrationRows {
   private static final String VERSIONS =
       "SELECT string_agg(version::text, ',' ORDER BY version) FROM stillpoint.migrations";
 
+  private static final String ALL_POSTGRES_VERSIONS = "1,2,3,4,5";
+
   private MigrationRows() {}
 
   static List<Row> of(Store store) {
@@ -26,7 +28,7 @@ final class MigrationRows {
             "fresh",
             store,
             null,
-            Map.of("versions", store == Store.SQLITE ? "1,2" : "1,2,3,4"),
+            Map.of("versions", store == Store.SQLITE ? "1,2" : ALL_POSTGRES_VERSIONS),
             run -> {
               run.client();
               run.observeQuery("versions", store == Store.SQLITE ? SQLITE_VERSIONS : VERSIONS);
@@ -40,7 +42,12 @@ final class MigrationRows {
             store == Store.SQLITE
                 ? Map.of("versions", "1", "tables of the failed migration", "0", "after", "1,2")
                 : Map.of(
-                    "versions", "1,2", "tables of the failed migration", "0", "after", "1,2,3,4"),
+                    "versions",
+                    "1,2",
+                    "tables of the failed migration",
+                    "0",
+                    "after",
+                    ALL_POSTGRES_VERSIONS),
             MigrationRows::failedRunner));
     if (store == Store.SQLITE) {
       rows.add(
@@ -59,7 +66,13 @@ final class MigrationRows {
                   "concurrent",
                   store,
                   null,
-                  Map.of("runners started", "4", "versions", "1,2,3,4", "failed transactions", "0"),
+                  Map.of(
+                      "runners started",
+                      "4",
+                      "versions",
+                      ALL_POSTGRES_VERSIONS,
+                      "failed transactions",
+                      "0"),
                   MigrationRows::runners)
               .onOwnServer());
       rows.add(
@@ -69,7 +82,12 @@ final class MigrationRows {
                   store,
                   MatrixMutants.noMigrationLock(),
                   Map.of(
-                      "runners started", "4", "versions", "1,2,3,4", "failed transactions", ">0"),
+                      "runners started",
+                      "4",
+                      "versions",
+                      ALL_POSTGRES_VERSIONS,
+                      "failed transactions",
+                      ">0"),
                   MigrationRows::runners)
               .onOwnServer());
       rows.add(
@@ -86,7 +104,7 @@ final class MigrationRows {
                       "tables of migration 3",
                       "0",
                       "after",
-                      "1,2,3,4"),
+                      ALL_POSTGRES_VERSIONS),
                   MigrationRows::killedRunner)
               .onOwnServer());
     }
