@@ -95,7 +95,8 @@ class GenericStoreTest {
 
   @AfterEach
   void close() {
-    stores.forEach(GenericStore::stop);
+    // Unlike stop, this waits for a heartbeat that is still writing to the folder.
+    stores.forEach(GenericStore::close);
     database.close();
   }
 
