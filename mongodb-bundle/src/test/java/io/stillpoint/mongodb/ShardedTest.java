@@ -586,7 +586,7 @@ class ShardedTest extends TableFixture {
   @Test
   void servesTablesThatWereCreatedOnReplicaSet() {
     instance.close();
-    direct().drop();
+    cluster().dropDatabase(database);
     closeLater(() -> MongoTestServer.dropDatabase(database));
     openWithTable(MongoTestServer.uri());
     commit(storage, insert("a"));

@@ -95,7 +95,11 @@ abstract class TableFixture implements StepListener {
     for (AutoCloseable resource : resources) {
       resource.close();
     }
-    direct().drop();
+    if (cluster() == null) {
+      MongoTestServer.dropDatabase(database);
+    } else {
+      cluster().dropDatabase(database);
+    }
   }
 
   @Override

@@ -51,7 +51,7 @@ final class MongoUnderTest implements BackendUnderTest {
     uri = cluster.uri();
     database = cluster.database("test_" + UUID.randomUUID());
     onDelete = Ending.ONE_ERROR;
-    drop = database::drop;
+    drop = () -> cluster.dropDatabase(database.getName());
   }
 
   @Override

@@ -105,7 +105,7 @@ class MongoBundleIT {
     try {
       swapUnderLoad("mongo", "cluster", "mongo");
     } finally {
-      ClusterClient.shared().database(database).drop();
+      ClusterClient.shared().dropDatabase(database);
     }
   }
 
