@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,11 +192,11 @@ public abstract class JobQueueContract extends CoordinationContractTest {
     Map<String, Integer> claims = new ConcurrentHashMap<>();
     Map<String, Integer> completions = new ConcurrentHashMap<>();
     int claimedBefore;
+    List<Boolean> foundQueueEmpty;
     do {
       claimedBefore = claims.size();
-      Race.run(
-          WORKERS, worker -> Executors.callable(() -> work("w" + worker, claims, completions)));
-    } while (claims.size() > claimedBefore);
+      foundQueueEmpty = Race.run(WORKERS, worker -> () -> work("w" + worker, claims, completions));
+    } while (foundQueueEmpty.contains(false) && claims.size() > claimedBefore);
     require(
         "COORD-5/claimed-once",
         "no job is claimed twice within its lease",
@@ -211,17 +210,20 @@ public abstract class JobQueueContract extends CoordinationContractTest {
         () -> completions);
   }
 
-  private void work(String worker, Map<String, Integer> claims, Map<String, Integer> completions) {
+  /** Completes a few jobs, and returns whether the queue had no more. */
+  private boolean work(
+      String worker, Map<String, Integer> claims, Map<String, Integer> completions) {
     for (int i = 0; i < CLAIMS_PER_RACE; i++) {
       Claim claim = claim(worker, ONE_HOUR).orElse(null);
       if (claim == null) {
-        return;
+        return true;
       }
       claims.merge(claim.job().id(), 1, Integer::sum);
       if (jobs().complete(claim.token(), text(worker), defaultDeadline())) {
         completions.merge(claim.job().id(), 1, Integer::sum);
       }
     }
+    return false;
   }
 
   @Test
