@@ -55,8 +55,10 @@ record TriggerCommands(Simulation simulation, Site site) {
     if (trigger.state() == Triggers.State.GAP) {
       // No audit waits for a trigger that a command with an unknown outcome has left behind.
       Optional<LiveTable> table = tableOf(trigger);
+      boolean mayHaveExpired =
+          table.isEmpty() && simulation.now().compareTo(StreamDefinition.RETENTION) > 0;
       Violation.require(
-          simulation.damageCount() > 0 || table.isEmpty(),
+          simulation.damageCount() > 0 || mayHaveExpired,
           Violation.Rule.STREAM,
           "%s has a gap without damage",
           trigger);
