@@ -113,8 +113,9 @@ record ExportMemoryBenchmark(Report report, TableLoader loader, boolean logical)
     List<Double> heaps =
         export(BulkLoader::item, BulkLoader.shuffled(ITEMS), RATE, FIRST_SAMPLE_AT, LAST_SAMPLE_AT);
     // Samples must be positive, so a heap that shrank counts as minimal growth.
-    double growth = Math.max(heaps.get(1) - heaps.get(0), 0.01);
-    report.evaluate(Goal.atMost("Heap growth after the first 100,000 items", "MB", 8), growth);
+    double growth = heaps.get(1) - heaps.get(0);
+    report.evaluateGrowth(
+        Goal.atMost("Heap growth after the first 100,000 items", "MB", 8), growth);
 
     report.line("%,d small items, then %,d items of 400 KB:", SMALL_ITEMS, LARGE_ITEMS);
     export(

@@ -48,6 +48,11 @@ final class Report {
     allMet &= goal.isMetBy(measured);
   }
 
+  /** Evaluates the growth of a heap. Samples are positive, so a heap that shrank counts as 0.01. */
+  void evaluateGrowth(Goal goal, double megabytes) {
+    evaluate(goal, Math.max(0.01, megabytes));
+  }
+
   /** Records a goal that the caller has evaluated. */
   void record(String goal, boolean met) {
     verdicts.add(goal + (met ? " ok" : " MISSED"));

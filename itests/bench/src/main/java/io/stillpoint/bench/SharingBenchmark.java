@@ -73,7 +73,7 @@ record SharingBenchmark(Report report, Backend backend, ServerProcess server, Du
     TimeUnit.SECONDS.sleep(time.toSeconds());
     long during = HeapProbe.liveBytes(server.pid());
     flood.get();
-    report.evaluate(
+    report.evaluateGrowth(
         Goal.atMost("Heap growth under overload on " + backend, "MB", 32), (during - before) / 1e6);
   }
 

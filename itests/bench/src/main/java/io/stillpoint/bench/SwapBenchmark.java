@@ -98,7 +98,7 @@ record SwapBenchmark(Report report, ServerProcess server, PacedPuts writer) {
         heaps.stream().map(bytes -> bytes >> 20).toList());
     if (heaps.size() > 1) {
       double growth = (heaps.get(1) - heaps.get(0)) / (double) (1 << 20);
-      report.evaluate(Goal.atMost(label + ", heap growth", "MB", 16), Math.max(0.01, growth));
+      report.evaluateGrowth(Goal.atMost(label + ", heap growth", "MB", 16), growth);
     }
     server.shell().run("swap:finish", "bench");
     awaitState("ENDED", line -> {});
