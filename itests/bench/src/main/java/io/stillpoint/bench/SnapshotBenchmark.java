@@ -118,7 +118,9 @@ final class SnapshotBenchmark {
             report,
             Contender.scan(BY_KEY, MONGO_ITEMS, () -> readSnapshot(instance, table, true)),
             Contender.scan(
-                "driver cursor", MONGO_ITEMS, () -> MongoLoops.readCursor(mongo.database())),
+                "driver cursor",
+                MONGO_ITEMS,
+                () -> MongoLoops.readCursor(mongo.database(), table.id())),
             0.8);
       }
     }

@@ -40,6 +40,7 @@ import java.nio.ByteOrder;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -84,16 +85,16 @@ record VectorBenchmark(Report report, Scratch folder, String backend, List<Size>
       VectorBenchmark benchmark = new VectorBenchmark(report, folder, "SQLite", SIZES);
       List<StoredTable> tables = benchmark.load(() -> Instances.openSqlite(folder));
       try (Connection sqlite = SqliteFiles.open(folder.sqliteFile(), true)) {
-        // SQLite numbers the tables in the order of their creation.
+        Map<String, Long> numbers = new HashMap<>();
+        for (StoredTable table : tables) {
+          numbers.put(table.name(), SqliteFiles.tableNumber(sqlite, table.name()));
+        }
         benchmark.measure(
             tables,
             new Baseline(
                 sqlite,
                 table ->
-                    "SELECT k, w, v FROM x"
-                        + (tables.indexOf(table) + 1)
-                        + "_"
-                        + Spaces.FIRST_INDEX,
+                    "SELECT k, w, v FROM x" + numbers.get(table.name()) + "_" + Spaces.FIRST_INDEX,
                 "k"));
       }
     }

@@ -6,6 +6,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.ReplaceOptions;
 import com.mongodb.client.model.Sorts;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.bench.measure.Contender;
 import io.stillpoint.mongodb.entry.EntryDocuments;
 import java.util.stream.IntStream;
@@ -44,12 +45,11 @@ public final class MongoLoops {
         });
   }
 
-  /**
-   * Reads the items of the database's only table through a cursor in key order, and returns their
-   * number.
-   */
-  public static long readCursor(MongoDatabase database) {
-    String collection = database.listCollectionNames().filter(Filters.regex("name", "^t_")).first();
+  /** Reads a table's items through a cursor in key order, and returns their number. */
+  public static long readCursor(MongoDatabase database, TableId table) {
+    String pattern = "^t_" + table.toString().replace("-", "");
+    String collection =
+        database.listCollectionNames().filter(Filters.regex("name", pattern)).first();
     long items = 0;
     for (BsonDocument item :
         database

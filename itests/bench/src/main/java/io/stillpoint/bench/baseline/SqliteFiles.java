@@ -1,9 +1,10 @@
 package io.stillpoint.bench.baseline;
 
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Properties;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.jdbc4.JDBC4Connection;
@@ -25,19 +26,22 @@ public final class SqliteFiles {
     return new JDBC4Connection("jdbc:sqlite:" + file, file.toString(), properties);
   }
 
-  /**
-   * Returns the name of the SQL table with the items, in a Stillpoint database that has one table.
-   */
-  public static String itemsTable(JDBC4Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet found =
-            statement.executeQuery(
-                "SELECT name FROM sqlite_master WHERE type = 'table' AND name GLOB 'i[0-9]*'")) {
-      String name = found.next() ? found.getString(1) : null;
-      if (name == null || found.next()) {
-        throw new SQLException("Expected exactly one items table in the SQLite file");
+  /** Returns the name of the SQL table with the items of the table "bench". */
+  public static String itemsTable(Connection connection) throws SQLException {
+    return "i" + tableNumber(connection, "bench");
+  }
+
+  /** Returns the number that the backend uses in the names of a table's SQL tables. */
+  public static long tableNumber(Connection connection, String table) throws SQLException {
+    try (PreparedStatement select =
+        connection.prepareStatement("SELECT number FROM tables WHERE name = ?")) {
+      select.setString(1, table);
+      try (ResultSet found = select.executeQuery()) {
+        if (!found.next()) {
+          throw new SQLException("Table '" + table + "' does not exist");
+        }
+        return found.getLong(1);
       }
-      return name;
     }
   }
 }
