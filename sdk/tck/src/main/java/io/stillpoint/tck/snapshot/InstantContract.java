@@ -8,6 +8,7 @@ import io.stillpoint.api.error.SnapshotExpiredException;
 import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Change;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
@@ -21,6 +22,7 @@ import io.stillpoint.tck.harness.Facts;
 import io.stillpoint.tck.harness.Model;
 import io.stillpoint.tck.harness.Observers;
 import io.stillpoint.tck.harness.SnapshotBehavior;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Contracts.FULL)
 public abstract class InstantContract extends SnapshotContractTest {
   private static final List<EntryKey> KEYS = List.of(key("a", ""), key("z", ""));
+  private static final int ENOUGH_VERSIONS = 4_000;
 
   /** A large document widens the gap between reading the record and starting the snapshot. */
   private static final String PADDING = " ".repeat(60_000);
@@ -49,16 +53,22 @@ public abstract class InstantContract extends SnapshotContractTest {
   void readsDefinitionAndEntriesAtOneInstant() throws Exception {
     Model model = new Model(this::storage);
     TableId id = model.create(TableId.random(), "Racing", 1).id();
-    advance(model, id, 1);
+    AtomicInteger version = new AtomicInteger();
+    advance(model, id, version.incrementAndGet());
     try (Observers readers =
         new Observers(Math.min(8, freePermits()), reader -> inspect(), /* suspend= */ true)) {
       repeat(
           600,
           round -> {
             if (!readers.hasFailed()) {
-              advance(model, id, round + 2);
+              advance(model, id, version.incrementAndGet());
             }
           });
+      // In an embedded database, a definition that is read too late shows in one round of 160.
+      Deadline end = Contracts.timeBox(Duration.ofSeconds(30));
+      while (version.get() < ENOUGH_VERSIONS && !end.hasPassed() && !readers.hasFailed()) {
+        advance(model, id, version.incrementAndGet());
+      }
     }
   }
 
