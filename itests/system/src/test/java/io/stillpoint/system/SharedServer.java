@@ -32,6 +32,30 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedServer.class);
 
+  /**
+   * Stops the shared servers before a class that counts this JVM's threads, because their pools
+   * keep starting new ones. They start again on demand.
+   */
+  public static final class Stopped implements BeforeAllCallback {
+    @Override
+    public void beforeAll(ExtensionContext context) throws IOException {
+      for (Backend backend : Backend.values()) {
+        Fixture fixture = context.getRoot().getStore(NAMESPACE).remove(backend, Fixture.class);
+        if (fixture != null) {
+          fixture.close();
+        }
+      }
+    }
+  }
+
+  private enum Backend {
+    SQLITE,
+    POSTGRES,
+    MONGODB,
+    SHARDED,
+    CASSANDRA
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) {
     fixture(context);
@@ -54,18 +78,21 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
   private static Fixture fixture(ExtensionContext context) {
     ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
     if (isMarked(context, OnPostgres.class)) {
-      return store.getOrComputeIfAbsent("postgres", key -> Fixture.onPostgres(), Fixture.class);
+      return store.getOrComputeIfAbsent(
+          Backend.POSTGRES, key -> Fixture.onPostgres(), Fixture.class);
     }
     if (isMarked(context, OnMongo.class)) {
-      return store.getOrComputeIfAbsent("mongodb", key -> Fixture.onMongo(), Fixture.class);
+      return store.getOrComputeIfAbsent(Backend.MONGODB, key -> Fixture.onMongo(), Fixture.class);
     }
     if (isMarked(context, OnShardedMongo.class)) {
-      return store.getOrComputeIfAbsent("sharded", key -> Fixture.onShardedMongo(), Fixture.class);
+      return store.getOrComputeIfAbsent(
+          Backend.SHARDED, key -> Fixture.onShardedMongo(), Fixture.class);
     }
     if (isMarked(context, OnCassandra.class)) {
-      return store.getOrComputeIfAbsent("cassandra", key -> Fixture.onCassandra(), Fixture.class);
+      return store.getOrComputeIfAbsent(
+          Backend.CASSANDRA, key -> Fixture.onCassandra(), Fixture.class);
     }
-    return store.getOrComputeIfAbsent("sqlite", key -> Fixture.onSqlite(), Fixture.class);
+    return store.getOrComputeIfAbsent(Backend.SQLITE, key -> Fixture.onSqlite(), Fixture.class);
   }
 
   private static boolean isMarked(ExtensionContext context, Class<? extends Annotation> marker) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.system.AdminClient;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;
+import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.History;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
@@ -38,6 +40,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("SNAP-8")
 @Tag("cycles")
 @Tag("slow")
+@ExtendWith(SharedServer.Stopped.class)
 class DynamicsIT {
   private static final int CYCLES = Integer.getInteger("stillpoint.cycles", 1);
   private static final int CONNECTIONS = 32;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.ServiceHandle;
+import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.Entry;
 import io.stillpoint.tck.history.History;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
@@ -37,6 +39,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 @Tag("RT-3")
 @Tag("cycles")
+@ExtendWith(SharedServer.Stopped.class)
 class UpdateIT {
   private static final int UPDATES = Integer.getInteger("stillpoint.cycles", 1);
 
