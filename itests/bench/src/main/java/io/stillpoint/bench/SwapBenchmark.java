@@ -33,7 +33,7 @@ record SwapBenchmark(Report report, ServerProcess server, PacedPuts writer) {
   private static final int SECOND_SAMPLE_PERCENT = 50;
   private static final String HEAP = "-Xmx256m";
   private static final Pattern COPY_PROGRESS =
-      Pattern.compile("copying, (\\d+)%, ([\\d,]+) items/s");
+      Pattern.compile("copying: (\\d+)% of [\\d,]+ items, ([\\d,]+) items/s");
   private static final Pattern PAUSE = Pattern.compile("\"pauseMillis\":(\\d+)");
 
   static void run(Report report) throws Exception {
