@@ -112,7 +112,6 @@ record ExportMemoryBenchmark(Report report, TableLoader loader, boolean logical)
     report.line("%,d items of 450 bytes:", ITEMS);
     List<Double> heaps =
         export(BulkLoader::item, BulkLoader.shuffled(ITEMS), RATE, FIRST_SAMPLE_AT, LAST_SAMPLE_AT);
-    // Samples must be positive, so a heap that shrank counts as minimal growth.
     double growth = heaps.get(1) - heaps.get(0);
     report.evaluateGrowth(
         Goal.atMost("Heap growth after the first 100,000 items", "MB", 8), growth);

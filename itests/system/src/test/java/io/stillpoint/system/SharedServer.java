@@ -177,7 +177,7 @@ public final class SharedServer implements BeforeAllCallback, ParameterResolver 
       return new Fixture(
           data,
           MongoServers.start(data, cluster.uri(), database),
-          cluster.database(database)::drop);
+          () -> cluster.dropDatabase(database));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.MongoServers;
 import io.stillpoint.system.ServiceHandle;
+import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
 import io.stillpoint.tck.history.load.LoadPlan;
@@ -23,9 +24,11 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs, updates, swaps to and diagnoses the MongoDB bundle in a running server. */
+@ExtendWith(SharedServer.Stopped.class)
 class MongoBundleIT {
   private static final String BUNDLE = "io.stillpoint.mongodb";
   private static final String JAR = "bundles/2-storage/stillpoint-mongodb.jar";

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.condition.OS;
 
 /**
  * Detects leaked threads and, on Linux, file descriptors in this JVM. Threads, sockets and pipes
- * that exist at construction are ignored, because they belong to other tests.
+ * that exist at construction are ignored, because they belong to other tests. A test class that
+ * shares its JVM with servers also needs {@link io.stillpoint.system.SharedServer.Stopped}.
  */
 final class ProcessResources {
   private static final Path HANDLES = Path.of("/proc/self/fd");
