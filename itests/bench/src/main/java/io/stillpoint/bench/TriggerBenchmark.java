@@ -79,7 +79,7 @@ final class TriggerBenchmark {
         long idle = postgres.queryLong(reads) - before;
         report.record(
             "Reads of the idle table: %d, after %d before (goal 0)".formatted(idle, before),
-            idle == 0 && delayNanos.size() == 1);
+            before > 0 && idle == 0 && delayNanos.size() == 1);
       }
     } finally {
       function.stop(0);
