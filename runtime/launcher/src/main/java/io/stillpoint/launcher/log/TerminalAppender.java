@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prints each warning or error as one line on the terminal. Output is buffered until {@link #open},
- * so that a failed startup shows only the launcher's one-line explanation.
+ * so that a failed startup shows only the launcher's one-line explanation. A full buffer opens the
+ * terminal early, so that no line is lost.
  */
 final class TerminalAppender extends AppenderBase<ILoggingEvent> {
-  private static final int MAX_BUFFERED = 100;
+  static final int MAX_BUFFERED = 100;
 
   private final Terminal terminal;
   private final @Nullable Encoder<ILoggingEvent> json;
@@ -56,9 +57,12 @@ final class TerminalAppender extends AppenderBase<ILoggingEvent> {
     if (firstError == null && event.getLevel().isGreaterOrEqual(Level.ERROR)) {
       firstError = text(event);
     }
+    if (buffered.size() == MAX_BUFFERED) {
+      open();
+    }
     if (open) {
       terminal.warn(line(event));
-    } else if (buffered.size() < MAX_BUFFERED) {
+    } else {
       buffered.add(line(event));
     }
   }

@@ -57,6 +57,24 @@ class TerminalTest {
   }
 
   @Test
+  void printsEveryLineOfALongStart(@TempDir Path folder) throws Exception {
+    PrintStream stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
+    Terminal terminal = new Terminal(stream, stream);
+    ServerLog log = ServerLog.start(folder, terminal, true);
+    Logger logger = LoggerFactory.getLogger("com.example");
+    for (int i = 0; i < TerminalAppender.MAX_BUFFERED; i++) {
+      logger.info("line {}", i);
+    }
+    logger.warn("the last");
+    log.openTerminal();
+    terminal.flush(LONG);
+    log.stop();
+
+    assertEquals(TerminalAppender.MAX_BUFFERED + 1, lines().size());
+    assertTrue(lines().get(TerminalAppender.MAX_BUFFERED).contains("the last"));
+  }
+
+  @Test
   void logsWithoutWaitingForBlockedTerminal(@TempDir Path folder) throws Exception {
     PrintStream stream = blockedStream();
     Terminal terminal = new Terminal(stream, stream);
