@@ -74,14 +74,8 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
 
   @Modified
   void modified(Map<String, Object> configuration) {
-    // An editor may truncate the file before saving it, which must not switch off TLS or sign-in.
-    if (server == null || !AdminSettings.SCHEMA.read(configuration).isEmpty()) {
-      configure(configuration);
-      registration.setProperties(serviceProperties());
-    } else {
-      problem = "";
-      status.accepted(Optional.empty());
-    }
+    configure(configuration);
+    registration.setProperties(serviceProperties());
   }
 
   @Deactivate
@@ -98,7 +92,13 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       Optional<String> unknown = AdminSettings.SCHEMA.read(configuration).unknownKeys();
       unknown.ifPresent(warning -> LOG.warn("etc/{}.cfg: {}", AdminSettings.PID, warning));
       status.requireKnown(unknown);
-      restart(AdminSettings.of(configuration, context::getProperty));
+      AdminSettings requested = AdminSettings.of(configuration, context::getProperty);
+      AdminServer running = server;
+      if (running == null || !AdminSettings.SCHEMA.read(configuration).isEmpty()) {
+        restart(requested);
+      } else if (!requested.equals(running.settings())) {
+        throw new IllegalArgumentException(ConfigurationStatus.LISTENER_FILE_EMPTY);
+      }
       problem = "";
       status.accepted(unknown);
     } catch (IOException | IllegalArgumentException e) {

@@ -64,7 +64,7 @@ class ConfigurationIT {
         SERVER,
         List.of("home=pg", "place.OnOther=other", "place.OnFile=file", "place.OnMemory=memory"));
     config.put(HTTP, List.of("maxConnections=500"));
-    config.put(ADMIN, List.of("port=0"));
+    config.put(ADMIN, List.of("port=0", "itemExplorer=false"));
     config.put(BACKUP, List.of("rate=0", "store=elsewhere"));
     server = FelixServer.start(data, "pg", config);
     List.of("other", "file", "memory").forEach(server::awaitServing);
@@ -168,6 +168,28 @@ class ConfigurationIT {
 
     files.delete(BACKUP);
     files.awaitProblem(BACKUP, "deleted or renamed", "sets the backup store");
+  }
+
+  @Test
+  void warnsOfListenersWhoseFilesAreEmptiedOrDeleted() throws Exception {
+    files.truncate(HTTP);
+    files.delete(ADMIN);
+    files.awaitProblem(HTTP, "empty or was deleted", "previous settings stay");
+    files.awaitProblem(ADMIN, "empty or was deleted", "previous settings stay");
+
+    files.undo();
+    files.delete(HTTP);
+    files.truncate(ADMIN);
+    files.awaitProblem(HTTP, "empty or was deleted");
+    files.awaitProblem(ADMIN, "empty or was deleted");
+  }
+
+  @Test
+  void warnsOfS3KeysForADirectory() throws Exception {
+    files.append(BACKUP, "store.region=eu-west-1\nstore.endpoint=");
+    files.append(BACKUP, "bucket.in.location=transfer\nbucket.in.accessKey=id");
+
+    files.awaitProblem(BACKUP, "ignores bucket.in.accessKey, store.region.");
   }
 
   @Test

@@ -37,6 +37,13 @@ public final class ConfigurationStatus implements AutoCloseable {
    */
   public static final String TRIAL_FILTER = "(service.pid=*" + TRIAL_MARK + "*)";
 
+  /**
+   * The problem of a listener whose file has lost all its settings. An editor may truncate a file
+   * before it saves it, which must not switch off TLS or sign-in.
+   */
+  public static final String LISTENER_FILE_EMPTY =
+      "The file is empty or was deleted. To return to the defaults, write only host=127.0.0.1.";
+
   private final @Nullable BundleContext context;
   private final String pid;
   private boolean usable;
@@ -61,11 +68,11 @@ public final class ConfigurationStatus implements AutoCloseable {
     }
   }
 
-  /** Records that the configuration is in effect, apart from any unknown keys. */
-  public synchronized void accepted(Optional<String> unknownKeys) {
+  /** Records that the configuration is in effect, apart from any keys that a warning names. */
+  public synchronized void accepted(Optional<String> ignoredKeys) {
     usable = true;
     close();
-    unknownKeys.ifPresent(this::publish);
+    ignoredKeys.ifPresent(this::publish);
   }
 
   /** Records that the configuration is not in effect. */

@@ -10,10 +10,13 @@ import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The validated backup configuration.
@@ -95,6 +98,31 @@ public record BackupSettings(
         values.get(RATE),
         Map.copyOf(buckets),
         Schedule.parseAll(values));
+  }
+
+  /**
+   * Returns a warning if a directory has keys of S3. Its location may only lack the {@code s3://}.
+   *
+   * @param configuration the one from which these settings were parsed
+   */
+  Optional<String> ignoredKeys(Map<String, ?> configuration) {
+    List<String> ignored = new ArrayList<>();
+    if (store.s3() == null) {
+      ignored.addAll(LocationKeys.STORE.s3Keys());
+    }
+    buckets.forEach(
+        (name, bucket) -> {
+          if (bucket.location().s3() == null) {
+            ignored.addAll(LocationKeys.BUCKETS.named(name).s3Keys());
+          }
+        });
+    ignored.removeIf(key -> Objects.toString(configuration.get(key), "").isBlank());
+    return ignored.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "A location without s3:// is a directory, which ignores "
+                + String.join(", ", new TreeSet<>(ignored))
+                + ". Correct the location, or remove those keys.");
   }
 
   private static List<SecretReference> encryptionKeys(SettingValues values) {

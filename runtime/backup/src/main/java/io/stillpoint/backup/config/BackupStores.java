@@ -81,7 +81,9 @@ public final class BackupStores {
       BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
       settings = parsed;
       problem = "";
-      status.accepted(Optional.empty());
+      Optional<String> ignored = parsed.ignoredKeys(configuration);
+      ignored.ifPresent(warning -> LOG.warn("{}: {}", BackupSettings.FILE, warning));
+      status.accepted(ignored);
     } catch (IllegalArgumentException e) {
       String reason = Throwables.message(e);
       problem =

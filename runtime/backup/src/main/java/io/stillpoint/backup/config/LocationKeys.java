@@ -101,6 +101,11 @@ record LocationKeys(
           .defaultsTo(Caller.DEFAULT_ACCOUNT)
           .describedAs("The accounts that may use the bucket.");
 
+  /** Returns the names of the keys that apply only to a location on S3. */
+  List<String> s3Keys() {
+    return List.of(endpoint.key(), region.key(), accessKey.key(), secretKey.key());
+  }
+
   LocationKeys named(String name) {
     return new LocationKeys(
         location.named(name),

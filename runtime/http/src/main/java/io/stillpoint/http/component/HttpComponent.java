@@ -139,15 +139,14 @@ public final class HttpComponent {
 
   private void apply(Map<String, Object> configuration) {
     HttpServer running = server;
-    if (running != null && Settings.SCHEMA.read(configuration).isEmpty()) {
-      // The file was deleted, or an editor truncated it before saving.
-      LOG.info(
-          "etc/{}.cfg contains no settings; keeping the current ones until the next restart.",
-          Settings.PID);
-      return;
-    }
     try {
       Settings requested = Settings.of(configuration, context::getProperty);
+      if (running != null && Settings.SCHEMA.read(configuration).isEmpty()) {
+        if (!requested.equals(running.settings())) {
+          throw new IllegalArgumentException(ConfigurationStatus.LISTENER_FILE_EMPTY);
+        }
+        return;
+      }
       if (awaitingSeed) {
         postponed = configuration;
         problem = "the seed is not loaded yet";

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.http.Endpoint;
+import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -149,7 +150,8 @@ class HttpComponentTest {
     component = new HttpComponent(context, Map.of("port", 0));
     URI before = address();
     component.modified(Map.of());
-    assertNull(property("stillpoint.http.configuration.refused"));
+    assertEquals(
+        ConfigurationStatus.LISTENER_FILE_EMPTY, property("stillpoint.http.configuration.refused"));
     component.modified(Map.of("prot", 8001));
     assertEquals(before, address());
     String refusal = (String) property("stillpoint.http.configuration.refused");

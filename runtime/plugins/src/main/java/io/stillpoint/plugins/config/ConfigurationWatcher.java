@@ -61,8 +61,10 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(150);
 
   private static final String BACKUP_PID = "io.stillpoint.backup";
+  private static final String HTTP_PID = "io.stillpoint.http";
+  private static final String ADMIN_PID = "io.stillpoint.admin";
   private static final List<String> SINGLE_PIDS =
-      List.of(ServerKeys.PID, "io.stillpoint.http", "io.stillpoint.admin", BACKUP_PID);
+      List.of(ServerKeys.PID, HTTP_PID, ADMIN_PID, BACKUP_PID);
 
   /**
    * One reading of a file. Saving a file unchanged yields another, and so retries a failed update.
@@ -124,6 +126,10 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+    // A listener also reports the deletion of its file, which leaves no running configuration.
+    for (String pid : List.of(HTTP_PID, ADMIN_PID)) {
+      configurations.problem(pid).ifPresent(text -> problems.put("etc/" + pid + ".cfg", text));
     }
     problems.putAll(refusals);
     return problems;
@@ -292,7 +298,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
               + " It keeps running. Restore the file before the next start.");
     }
     running.configuration().delete();
-    LOG.info("Applied the deletion of {}", running.file());
+    LOG.info("Unloaded {}", running.file());
     ConfigurationAudit.record(running.file().toString(), Result.DONE, "Deleted");
     return Optional.empty();
   }
