@@ -41,9 +41,9 @@ function confirmations(instances, stopsServing) {
 }
 
 const ACTIONS = {
-  start: ['Start', 'Its instances connect to their databases and serve again.'],
-  stop: ['Stop', 'Requests in flight finish. Its tables then return 503 until you start it or the server restarts.'],
-  uninstall: ['Uninstall', 'Its databases are kept, but its tables return 503 until you install it again.'],
+  start: ['Start', 'On this server, its instances connect to their databases and serve again.'],
+  stop: ['Stop', 'On this server, its tables return 503 until you start it or the server restarts.'],
+  uninstall: ['Uninstall', 'All servers remove it. Its databases are kept, but its tables return 503 until you install it again.'],
   rollback: ['Roll back', 'All servers return to the version before the last update. Requests pause briefly.'],
   lift: ['Lift quarantine of', 'The instance serves again at once, and its violations are forgotten.'],
   clear: ['Clear violations of', 'The instance keeps serving, and its violations are forgotten.'],
@@ -89,7 +89,7 @@ export class UploadJar extends Component {
     const verb = old ? 'Update' : 'Install';
     const submit = (fields) => begin(verb.toLowerCase(), { upload: id }, fields);
     return h(Form, { key: 'review', title: `${verb} ${jar.backend}?`, action: `${verb} now`, submit },
-      el('p', old
+      el('p', 'This changes all servers. ', old
         ? 'Requests pause briefly, and open snapshots end. If the new version does not serve, the old one is restored.'
         : 'Nothing else restarts.', ' A plugin can do everything that the server can.'),
       facts([
