@@ -2,9 +2,9 @@ package io.stillpoint.support.concurrent;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import java.time.Duration;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Sizes the batches of bulk work so that they fit into the timeout of a backend call, however slow
@@ -95,19 +95,19 @@ public final class BatchSizer {
    * @param entries the number of entries that the batch writes or asks for
    */
   public <T> T call(int entries, Supplier<T> batch) {
-    return call(entries, batch, () -> entries);
+    return call(entries, batch, result -> entries);
   }
 
   /**
    * Like {@link #call(int, Supplier)}, for a batch that may find less work than it asks for.
    *
-   * @param done after a success, supplies the number of entries that the batch has processed
+   * @param done given the result, returns the number of entries that the batch has processed
    */
-  public <T> T call(int entries, Supplier<T> batch, IntSupplier done) {
+  public <T> T call(int entries, Supplier<T> batch, ToIntFunction<? super T> done) {
     long start = nanoTime.getAsLong();
     try {
       T result = batch.get();
-      onSuccess(done.getAsInt(), Math.max(1, nanoTime.getAsLong() - start));
+      onSuccess(done.applyAsInt(result), Math.max(1, nanoTime.getAsLong() - start));
       return result;
     } catch (StaleRevisionException e) {
       // A changed definition says nothing about the backend's speed.
@@ -119,6 +119,10 @@ public final class BatchSizer {
   }
 
   private synchronized void onSuccess(int entries, long nanos) {
+    if (entries == 0) {
+      // An empty batch does not show that the backend has recovered.
+      return;
+    }
     long small = Math.min(smallSize, Math.max(entries, entries * SMALL_TARGET.toNanos() / nanos));
     long fitting = Math.max(small, entries * target.toNanos() / nanos);
     if (fitting < entries) {

@@ -57,6 +57,16 @@ class BatchSizerTest {
   }
 
   @Test
+  void learnsNothingFromEmptyBatches() {
+    runBatches(2, 0, 3_000);
+    for (int i = 0; i < 100; i++) {
+      sizer.run(0, () -> {});
+    }
+    runBatches(10, 1, 0);
+    assertEquals(1, sizer.size());
+  }
+
+  @Test
   void keepsItsSizeAfterShortBatch() {
     runBatches(10, 1, 0);
     sizer.run(1, () -> {});

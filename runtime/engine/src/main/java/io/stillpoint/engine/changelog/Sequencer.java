@@ -136,7 +136,7 @@ public final class Sequencer {
       BatchSizer records = sizers.get(log.table().id()).records();
       int limit = records.size();
       SequencerPass pass = new SequencerPass(log, clock.instant());
-      long remaining = records.call(limit, () -> pass.run(advanceTo, limit), pass::size);
+      long remaining = records.call(limit, () -> pass.run(advanceTo, limit), result -> pass.size());
       if (remaining == SequencerPass.DRAINED) {
         queue.lastDrained = number;
       }

@@ -4,9 +4,11 @@ import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Page;
+import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Makes a backend time out, without the wait, on every call that handles too many entries. */
@@ -18,6 +20,9 @@ public final class SlowBackend {
 
   /** The number of items that loads have written. */
   public final AtomicInteger loadedItems = new AtomicInteger();
+
+  /** The range reads that have timed out. */
+  public final List<RangeRequest> failedRanges = new CopyOnWriteArrayList<>();
 
   /** Returns a view of a backend that has this object's capacity. */
   public TestBackend wrap(TestBackend backend) {
@@ -52,7 +57,10 @@ public final class SlowBackend {
                 ((CompletionStage<?>) real.get())
                     .thenApply(
                         page -> {
-                          require(((Page) page).entries().size());
+                          if (((Page) page).entries().size() > capacity) {
+                            failedRanges.add((RangeRequest) arguments[0]);
+                            throw new TransientException(TIMEOUT);
+                          }
                           return page;
                         }));
   }

@@ -204,7 +204,8 @@ final class ExpirySweep {
 
   private List<Entry> read(KeyRange range, BatchSizer reads, int limit, LocalJob job) {
     try {
-      return reads.call(limit, () -> read(range, limit, false));
+      // Most ranges are empty. Counted as full, they would enlarge the reads after a timeout.
+      return reads.call(limit, () -> read(range, limit, false), List::size);
     } catch (TransientException e) {
       LOG.info(
           "Cannot read part of the expiry index of '{}'; a later pass will retry: {}",

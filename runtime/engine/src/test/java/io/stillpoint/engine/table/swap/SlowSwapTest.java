@@ -4,11 +4,21 @@ import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.RangeRequest;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.catalog.index.ExpiryIndex;
 import io.stillpoint.engine.testing.SlowBackend;
 import io.stillpoint.engine.testing.TestBackend;
+import io.stillpoint.format.entry.ItemEntry;
+import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.key.KeyCodec;
+import io.stillpoint.format.table.KeySchema;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -21,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class SlowSwapTest {
   private static final int ITEMS = 40;
   private static final int CAPACITY = 10;
+  private static final int EXPIRY_INDEX = SwapServer.INDEX + 1;
 
   private final SlowBackend source = new SlowBackend();
   private final SlowBackend target = new SlowBackend();
@@ -88,20 +99,67 @@ class SlowSwapTest {
   @Tag("DDB-6")
   void backfillsExpiryIndexAndDeletesItems() {
     server.create("Music");
-    IntStream.range(0, ITEMS)
-        .forEach(
-            key ->
-                server.client.ok(
-                    "PutItem",
-                    "{'TableName':'Music','Item':{'h':{'S':'h'},'r':{'N':'%d'},'t':{'N':'%d'}}}"
-                        .formatted(key, System.currentTimeMillis() / 1000 - 10)));
+    Instant expiry = server.clock.instant().minusSeconds(10);
+    IntStream.range(0, ITEMS).forEach(key -> putExpiring(key, expiry));
     source.capacity = 1;
+    enableTtl();
+    await("all items have expired", this::isTableEmpty);
+  }
+
+  /** Between two reads of the shard that has items, the sweep reads all the empty ones. */
+  @Test
+  @Tag("DDB-6")
+  void keepsExpiryReadsSmallWhileOtherShardsAreEmpty() {
+    server.create("Music");
+    enableTtl();
+    await(
+        "the backfill is complete",
+        () -> server.client.ok("DescribeTimeToLive", "{'TableName':'Music'}").contains("ENABLED"));
+    Duration lifetime = Duration.ofMinutes(10);
+    Instant expiry = server.clock.instant().plus(lifetime);
+    keysOfOneShard().limit(20).forEach(key -> putExpiring(key, expiry));
+    source.capacity = 1;
+
+    server.clock.advance(lifetime);
+    server.clock.advanceUntil("all items have expired", this::isTableEmpty);
+
+    List<Integer> failedLimits =
+        source.failedRanges.stream()
+            .filter(request -> request.space() == EXPIRY_INDEX)
+            .map(RangeRequest::maxEntries)
+            .toList();
+    assertEquals(List.of(25, 6), failedLimits, "each timeout should be followed by smaller reads");
+  }
+
+  private IntStream keysOfOneShard() {
+    KeySchema schema = server.copyOn("left", "Music").definition().key();
+    return IntStream.iterate(0, key -> key + 1)
+        .filter(
+            key -> {
+              Map<String, AttributeValue> attributes =
+                  Map.of(
+                      "h", new AttributeValue.S("h"),
+                      "r", new AttributeValue.N(BigDecimal.valueOf(key)));
+              Bytes digest = KeyCodec.digest(ItemEntry.key(schema, attributes));
+              return digest.at(0) % ExpiryIndex.SHARDS == 0;
+            });
+  }
+
+  private void putExpiring(int key, Instant expiry) {
+    server.client.ok(
+        "PutItem",
+        "{'TableName':'Music','Item':{'h':{'S':'h'},'r':{'N':'%d'},'t':{'N':'%d'}}}"
+            .formatted(key, expiry.getEpochSecond()));
+  }
+
+  private void enableTtl() {
     server.client.ok(
         "UpdateTimeToLive",
         "{'TableName':'Music','TimeToLiveSpecification':{'AttributeName':'t','Enabled':true}}");
-    await(
-        "all items have expired",
-        () -> server.client.ok("Scan", "{'TableName':'Music','Limit':1}").contains("'Count':0"));
+  }
+
+  private boolean isTableEmpty() {
+    return server.client.ok("Scan", "{'TableName':'Music','Limit':1}").contains("'Count':0");
   }
 
   @Test
