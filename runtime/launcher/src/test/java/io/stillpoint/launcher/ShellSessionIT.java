@@ -1,6 +1,7 @@
 package io.stillpoint.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.launcher.testing.Installation;
@@ -96,6 +97,42 @@ class ShellSessionIT {
     assertTrue(
         document.stream().anyMatch(line -> line.endsWith("[Tab]")),
         "the guide shows Tab completion");
+  }
+
+  /** The guide leaves out some commands, such as those that print a secret. */
+  @Test
+  void commandsWithoutExamplePrintTheirReference() throws Exception {
+    Set<String> withoutExample = registeredCommands();
+    steps().forEach(step -> withoutExample.remove(step.line().split(" ", 2)[0]));
+    for (String command : withoutExample) {
+      StillpointProcess help = stillpoint.start("exec", command + " --help", "--data", "d");
+      assertEquals(0, help.awaitExit(), help::transcript);
+      assertTrue(help.out().containsAll(referenceOf(command)), help::transcript);
+    }
+  }
+
+  /** Returns the lines of a command's help in docs/operating/commands.md. */
+  private List<String> referenceOf(String command) throws IOException {
+    List<String> lines =
+        Files.readAllLines(
+                stillpoint.script().resolve("../../docs/operating/commands.md").normalize())
+            .stream()
+            .dropWhile(line -> !line.equals("## " + command))
+            .dropWhile(line -> !line.equals("```text"))
+            .skip(1)
+            .takeWhile(line -> !line.equals("```"))
+            .toList();
+    assertFalse(lines.isEmpty(), command + " is missing from the reference");
+    return lines;
+  }
+
+  @Test
+  void printsHealthAsJson() throws Exception {
+    stillpoint.serve("--data", "d", "--port", "0");
+    StillpointProcess health = stillpoint.start("exec", "health:check --json", "--data", "d");
+    health.awaitExit();
+    String firstCheck = "[{\"check\":\"access keys\",\"ok\":true,\"status\":\"OK\",";
+    assertTrue(String.join("\n", health.out()).startsWith(firstCheck), health::transcript);
   }
 
   /** Returns the commands that a running server offers for completion. */
