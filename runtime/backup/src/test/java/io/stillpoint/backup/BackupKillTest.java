@@ -89,14 +89,16 @@ class BackupKillTest {
       BackupStep last = BackupStep.valueOf(args[1]);
       BackupServer server =
           new BackupServer(Path.of(args[0]), TestBackend.inFile(Path.of(args[0], "local.db")));
+      // The parent limits its wait for each line, so each part of the work has its own limit.
+      System.out.println("started");
       server.onStep =
           step -> {
+            System.out.println(step);
             try {
               if (step == last) {
                 WorkerProcess.signal(ProcessHandle.current().pid(), "KILL");
                 new CountDownLatch(1).await();
               }
-
             } catch (Exception e) {
               throw new AssertionError("not killed", e);
             }

@@ -10,9 +10,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for other threads, and fails after a minute. */
+/** Waits for other threads, and by default fails after a minute. */
 public final class Waits {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** The limit for work that is so large that it takes a busy machine more than a minute. */
+  public static final Duration LARGE_WORK_TIMEOUT = Duration.ofMinutes(5);
 
   private Waits() {}
 
@@ -22,7 +25,12 @@ public final class Waits {
 
   /** Waits for a condition. {@code what} is evaluated on timeout to describe the failure. */
   public static void await(Supplier<String> what, BooleanSupplier condition) {
-    if (!Wait.until(Deadline.after(TIMEOUT), Duration.ofMillis(1), condition)) {
+    await(what, TIMEOUT, condition);
+  }
+
+  /** Like {@link #await(Supplier, BooleanSupplier)}, with another limit. */
+  public static void await(Supplier<String> what, Duration timeout, BooleanSupplier condition) {
+    if (!Wait.until(Deadline.after(timeout), Duration.ofMillis(1), condition)) {
       throw new AssertionError("gave up waiting until " + what.get());
     }
   }

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.LARGE_WORK_TIMEOUT;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +19,6 @@ import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.protocol.model.StoredItem;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,12 +74,15 @@ class SwapResumeTest {
   private void swapWithInterruption(long after, Runnable meanwhile) {
     failAfter = after;
     server.swap("Music", "right");
-    server.awaitProblem("Music", "interrupted by the test");
+    await(
+        () -> "the copy is interrupted; the swap is " + server.status("Music"),
+        LARGE_WORK_TIMEOUT,
+        () -> server.status("Music").problem().contains("interrupted by the test"));
     meanwhile.run();
     server.close();
     failAfter = Long.MAX_VALUE;
     server = new SwapServer(instances, (table, step) -> {});
-    Deadline deadline = Deadline.after(Duration.ofMinutes(5));
+    Deadline deadline = Deadline.after(LARGE_WORK_TIMEOUT);
     SwapSummary swap =
         server.swaps.await(SwapServer.ACCOUNT, "Music", status -> !deadline.hasPassed());
     assertEquals(SwapSummary.State.CUT_OVER, swap.state(), "[RT-5/resumes] " + swap);

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
+import static io.stillpoint.engine.testing.Waits.LARGE_WORK_TIMEOUT;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -157,7 +158,11 @@ class SwapThrottlingTest {
         },
         () -> {});
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
-    server.awaitState("Music", "CUT_OVER");
+    // The loads append over 10,000 items, one at a time, before the backlog is gone.
+    await(
+        () -> "the swap has cut over; it is " + server.status("Music"),
+        LARGE_WORK_TIMEOUT,
+        () -> server.status("Music").state() == SwapSummary.State.CUT_OVER);
     assertEquals(
         SwapServer.ITEMS + next.get(), server.dump("right", "Music", SwapServer.INDEX).size());
   }
