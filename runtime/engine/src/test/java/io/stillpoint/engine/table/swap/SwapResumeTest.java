@@ -1,7 +1,6 @@
 package io.stillpoint.engine.table.swap;
 
 import static io.stillpoint.engine.testing.Waits.LARGE_WORK_TIMEOUT;
-import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -74,10 +73,7 @@ class SwapResumeTest {
   private void swapWithInterruption(long after, Runnable meanwhile) {
     failAfter = after;
     server.swap("Music", "right");
-    await(
-        () -> "the copy is interrupted; the swap is " + server.status("Music"),
-        LARGE_WORK_TIMEOUT,
-        () -> server.status("Music").problem().contains("interrupted by the test"));
+    server.awaitProblem("Music", "interrupted by the test", LARGE_WORK_TIMEOUT);
     meanwhile.run();
     server.close();
     failAfter = Long.MAX_VALUE;

@@ -303,15 +303,25 @@ final class SwapServer implements AutoCloseable {
   }
 
   SwapSummary awaitState(String table, String state) {
+    return awaitState(table, state, TIMEOUT);
+  }
+
+  SwapSummary awaitState(String table, String state, Duration timeout) {
     await(
         () -> "the swap of " + table + " is " + state + "; it is " + status(table),
+        timeout,
         () -> status(table).state().name().equals(state));
     return status(table);
   }
 
   void awaitProblem(String table, String text) {
+    awaitProblem(table, text, TIMEOUT);
+  }
+
+  void awaitProblem(String table, String text, Duration timeout) {
     await(
         () -> "the swap reports '" + text + "': " + status(table),
+        timeout,
         () -> status(table).problem().contains(text));
   }
 

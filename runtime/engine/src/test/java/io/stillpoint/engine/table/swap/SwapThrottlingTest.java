@@ -159,10 +159,7 @@ class SwapThrottlingTest {
         () -> {});
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
     // The loads append over 10,000 items, one at a time, before the backlog is gone.
-    await(
-        () -> "the swap has cut over; it is " + server.status("Music"),
-        LARGE_WORK_TIMEOUT,
-        () -> server.status("Music").state() == SwapSummary.State.CUT_OVER);
+    server.awaitState("Music", "CUT_OVER", LARGE_WORK_TIMEOUT);
     assertEquals(
         SwapServer.ITEMS + next.get(), server.dump("right", "Music", SwapServer.INDEX).size());
   }
