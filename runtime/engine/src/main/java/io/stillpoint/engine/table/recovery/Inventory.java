@@ -3,6 +3,7 @@ package io.stillpoint.engine.table.recovery;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -18,6 +19,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,6 +42,9 @@ public final class Inventory {
   /** Limits how long an unresponsive instance delays the comparison of the others. */
   private static final Duration INSTANCE_TIMEOUT = Duration.ofSeconds(2);
 
+  /** Allows for the changes that follow a restore, such as a raised cutover number. */
+  private static final int MAX_READS = 6;
+
   private final BackendDirectory backends;
   private final NameRegistry registry;
 
@@ -50,17 +55,38 @@ public final class Inventory {
 
   /**
    * Returns the tables that match a filter, registered ones first. Omits tables that are being
-   * created, updated or deleted, or whose definition changes during the call.
+   * created, updated or deleted, or that match during only a part of the call.
+   *
+   * @throws TransientException if a table keeps changing while it matches
    */
   public List<TableCopies> find(Predicate<TableCopies> filter) {
-    List<TableCopies> found = collect().stream().filter(filter).toList();
+    List<TableCopies> found = new ArrayList<>();
+    Map<TableId, TableCopies> unconfirmed = collect();
+    unconfirmed.values().removeIf(filter.negate());
     // The reads span several databases. Two equal results show a state that really existed.
-    return found.isEmpty()
-        ? found
-        : found.stream().filter(Set.copyOf(collect())::contains).toList();
+    for (int reads = 1; !unconfirmed.isEmpty(); reads++) {
+      if (reads == MAX_READS) {
+        throw new TransientException(
+            "Tables or instances kept changing while they were compared. Try again.");
+      }
+      Map<TableId, TableCopies> latest = collect();
+      latest.keySet().retainAll(unconfirmed.keySet());
+      Map<TableId, TableCopies> changed = new HashMap<>();
+      for (Map.Entry<TableId, TableCopies> entry : latest.entrySet()) {
+        TableCopies table = entry.getValue();
+        if (table.equals(unconfirmed.get(entry.getKey()))) {
+          found.add(table);
+        } else if (filter.test(table)) {
+          changed.put(entry.getKey(), table);
+        }
+      }
+      unconfirmed = changed;
+    }
+    found.sort(Comparator.comparing(table -> table.registration() == null));
+    return found;
   }
 
-  private List<TableCopies> collect() {
+  private Map<TableId, TableCopies> collect() {
     Map<TableId, List<LocatedTable>> copies = new LinkedHashMap<>();
     Set<String> reachable = new HashSet<>();
     Set<String> unreachable = new TreeSet<>();
@@ -82,16 +108,12 @@ public final class Inventory {
     Set<TableId> ids = new LinkedHashSet<>(rows.keySet());
     ids.addAll(copies.keySet());
     intents.forEach(intent -> ids.remove(intent.table()));
-    return ids.stream()
-        .map(
-            id ->
-                new TableCopies(
-                    rows.get(id),
-                    copies.getOrDefault(id, List.of()),
-                    reachable,
-                    unreachable,
-                    swaps.get(id)))
-        .toList();
+    Map<TableId, TableCopies> tables = new LinkedHashMap<>();
+    for (TableId id : ids) {
+      List<LocatedTable> ofTable = copies.getOrDefault(id, List.of());
+      tables.put(id, new TableCopies(rows.get(id), ofTable, reachable, unreachable, swaps.get(id)));
+    }
+    return tables;
   }
 
   private boolean addCopies(String instance, Map<TableId, List<LocatedTable>> copies) {

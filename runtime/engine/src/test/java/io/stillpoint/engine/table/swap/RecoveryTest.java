@@ -8,10 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.table.recovery.Inventory;
+import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.format.table.IndexStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,12 +153,46 @@ class RecoveryTest {
     cutOver();
     cluster.restore("left");
     cluster.restore("local");
-    await("the disagreement is found", () -> !server.recovery.disagreements().isEmpty());
+    Disagreement found =
+        await(
+            "the disagreement is found",
+            () -> server.recovery.disagreements().stream().findFirst().orElse(null));
     assertEquals(
         List.of(
             "table:recover Music --use right --discard-writes",
             "table:recover Music --use left --discard-writes"),
-        server.recovery.disagreements().get(0).remedies());
+        found.remedies());
+  }
+
+  /** Otherwise table:recover would report agreement while the server reacts to a restore. */
+  @Test
+  void findsDisagreementThatChangesBetweenReads() {
+    server.loseTable("left", TABLE);
+    List<TableCopies> found = findDisagreementsWhileRegistrationChanges(1);
+    assertEquals(
+        List.of(1L),
+        found.stream().map(table -> table.requireRegistration().cutoverNumber()).toList());
+  }
+
+  @Test
+  void failsIfDisagreementNeverStopsChanging() {
+    server.loseTable("left", TABLE);
+    assertThrows(
+        TransientException.class, () -> findDisagreementsWhileRegistrationChanges(Long.MAX_VALUE));
+  }
+
+  /** The filter runs after each read, and raises the cutover number as the monitor would. */
+  private List<TableCopies> findDisagreementsWhileRegistrationChanges(long changes) {
+    return new Inventory(server.backends, server.registry)
+        .find(
+            table -> {
+              TableRegistration row = table.requireRegistration();
+              if (row.cutoverNumber() < changes) {
+                server.registry.move(
+                    row, row.instance(), row.cutoverNumber() + 1, TableData.defaultDeadline());
+              }
+              return table.disagrees();
+            });
   }
 
   @Test
