@@ -2,6 +2,7 @@ package io.stillpoint.system.kill;
 
 import static io.stillpoint.system.kill.Workloads.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -118,6 +119,7 @@ class DevelopmentIT {
       assertEquals(edited, post("items/open", Map.of("key", KEY)).get("item").asText());
       assertEquals("{}", post("items/delete", edit("")).toString());
       String audit = Files.readString(server.data().resolve("log/audit.log"));
+      assertFalse(audit.contains("configure"), "waiting for the seed is no change: " + audit);
       assertTrue(
           audit.matches("(?s).*developer[^\n]*DeleteItem[^\n]*done.*") && !audit.contains(DIGITS),
           audit);

@@ -172,7 +172,8 @@ class SecurityIT {
 
     Files.writeString(
         data.resolve("etc/stillpoint.cfg"), "auditData=writes\n", StandardOpenOption.APPEND);
-    awaitAudited("audit.log", "etc/stillpoint.cfg,result:done,detail:Changed keys: auditData}");
+    awaitAudited("audit.log", "etc/stillpoint.cfg,result:started,detail:Changed keys: auditData}");
+    awaitAudited("audit.log", "etc/stillpoint.cfg,result:done");
     Waits.until(
         "writes are audited",
         () -> server.asOwner("PutItem", put) != null && !auditTrail("audit-data.log").isEmpty());

@@ -1,5 +1,6 @@
 package io.stillpoint.support.config;
 
+import io.stillpoint.support.audit.AuditEvent.Result;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,9 @@ import org.osgi.framework.ServiceRegistration;
  * Publishes what is wrong with one component's configuration, for the {@code configuration} health
  * check (OPS-5). It uses service properties only, because each bundle has its own copy of this
  * class. Problems are sentences that name the key, and must not contain secrets. Thread-safe.
+ *
+ * <p>The first configuration that a component accepts or rejects is the one it starts with. Each
+ * later one is a change, whose result also goes to the audit trail.
  */
 public final class ConfigurationStatus implements AutoCloseable {
   /** String: the PID of the configuration. */
@@ -47,6 +51,7 @@ public final class ConfigurationStatus implements AutoCloseable {
   private final @Nullable BundleContext context;
   private final String pid;
   private boolean usable;
+  private boolean started;
   private @Nullable ServiceRegistration<?> registration;
 
   /** Creates a status without a problem. With a null context, it publishes nothing. */
@@ -73,12 +78,27 @@ public final class ConfigurationStatus implements AutoCloseable {
     usable = true;
     close();
     ignoredKeys.ifPresent(this::publish);
+    auditIfChange(Result.DONE, ignoredKeys.orElse(""));
   }
 
   /** Records that the configuration is not in effect. */
   public synchronized void rejected(String problem) {
     close();
     publish(usable ? withPreviousSettings(problem) : problem);
+    auditIfChange(Result.FAILED, problem);
+  }
+
+  /** Records what the component must wait for before it can use its first configuration. */
+  public synchronized void postponed(String reason) {
+    close();
+    publish(reason);
+  }
+
+  private void auditIfChange(Result result, String detail) {
+    if (started) {
+      ConfigurationAudit.record("etc/" + pid + ".cfg", result, detail);
+    }
+    started = true;
   }
 
   /** Adds to a problem that the running settings were kept. */

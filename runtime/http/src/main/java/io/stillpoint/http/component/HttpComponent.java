@@ -132,6 +132,8 @@ public final class HttpComponent {
     }
     if (problem == null) {
       status.accepted(unknown);
+    } else if (server == null && postponed != null) {
+      status.postponed(problem);
     } else {
       status.rejected(problem);
     }

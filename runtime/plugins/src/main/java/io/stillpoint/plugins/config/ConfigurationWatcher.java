@@ -11,6 +11,7 @@ import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.ConfigurationAudit;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.ConfigurationStatus;
@@ -297,9 +298,11 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
               + problem.get()
               + " It keeps running. Restore the file before the next start.");
     }
+    ConfigurationFile file = running.file();
+    ConfigurationAudit.record(file.toString(), Result.STARTED, "Deleted");
     running.configuration().delete();
-    LOG.info("Unloaded {}", running.file());
-    ConfigurationAudit.record(running.file().toString(), Result.DONE, "Deleted");
+    LOG.info("Unloaded {}", file);
+    auditCompletion(file);
     return Optional.empty();
   }
 
@@ -373,15 +376,27 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       }
     }
     if (problem.isEmpty()) {
+      ConfigurationAudit.recordChange(old == null ? Map.of() : old.values(), file, Result.STARTED);
       if (running == null) {
         configurations.add(file);
       } else {
         configurations.replace(running, file);
       }
       LOG.info("Loaded {}", file);
-      ConfigurationAudit.loaded(old == null ? Map.of() : old.values(), file);
+      auditCompletion(file);
     }
     return problem;
+  }
+
+  /** Records a change as done, unless a component has yet to accept it and to record the result. */
+  private static void auditCompletion(ConfigurationFile file) {
+    if (!configuresComponent(file)) {
+      ConfigurationAudit.record(file.toString(), Result.DONE, "");
+    }
+  }
+
+  private static boolean configuresComponent(ConfigurationFile file) {
+    return !file.hasLabel() && SINGLE_PIDS.contains(file.pid());
   }
 
   /** Returns why the server still needs a file, as a clause. */
@@ -454,8 +469,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private static Optional<String> misnamed(ConfigurationFile file) {
     boolean meantForServer = file.name().matches("(io\\.)?stillpoint.*");
     boolean definesInstance = file.values().containsKey("instance");
-    boolean configuresComponent = !file.hasLabel() && SINGLE_PIDS.contains(file.pid());
-    if (!meantForServer || definesInstance || configuresComponent) {
+    if (!meantForServer || definesInstance || configuresComponent(file)) {
       return Optional.empty();
     }
     return Optional.of(

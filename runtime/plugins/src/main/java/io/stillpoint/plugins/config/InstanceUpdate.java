@@ -10,7 +10,9 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.config.Configurations.Running;
+import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.ConfigurationAudit;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.IdentityFile;
@@ -238,7 +240,7 @@ final class InstanceUpdate implements AutoCloseable {
         awaitRestart(failed);
       } else {
         LOG.info("Loaded {}", file);
-        ConfigurationAudit.loaded(running.file().values(), file);
+        ConfigurationAudit.recordChange(running.file().values(), file, Result.DONE);
         String to = currentService().map(next -> text(next, IdentityFile.LOCATION)).orElse(from);
         if (!to.equals(from) && guard.holdsData(name)) {
           LOG.info("Instance {} has moved from {} to {}", name, from, to);
@@ -250,7 +252,7 @@ final class InstanceUpdate implements AutoCloseable {
   private void load(Running running) throws IOException {
     configurations.replace(running, file);
     LOG.info("Loaded {}", file);
-    ConfigurationAudit.loaded(running.file().values(), file);
+    ConfigurationAudit.recordChange(running.file().values(), file, Result.DONE);
   }
 
   /** Waits until a service's successor serves, or returns why it does not. */

@@ -1,16 +1,18 @@
-package io.stillpoint.plugins.config;
+package io.stillpoint.support.config;
 
 import io.stillpoint.support.audit.Actor;
 import io.stillpoint.support.audit.AuditEvent;
 import io.stillpoint.support.audit.AuditEvent.Result;
-import io.stillpoint.support.config.ConfigurationFile;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Records changes in {@code etc/} in the audit trail. Values are left out: they may be secrets. */
-final class ConfigurationAudit {
+/**
+ * Records changes in {@code etc/} in the audit trail. Values are left out: they may be secrets.
+ * Thread-safe.
+ */
+public final class ConfigurationAudit {
   private static final String WITHOUT_VALUE = "a key without a value";
 
   private ConfigurationAudit() {}
@@ -20,7 +22,8 @@ final class ConfigurationAudit {
     return !values.getOrDefault(key, "").matches("=*");
   }
 
-  static void loaded(Map<String, String> old, ConfigurationFile file) {
+  /** Records the keys in which a file differs from its old values, which are empty if it is new. */
+  public static void recordChange(Map<String, String> old, ConfigurationFile file, Result result) {
     String keys =
         Stream.concat(old.keySet().stream(), file.values().keySet().stream())
             .filter(key -> !Objects.equals(old.get(key), file.values().get(key)))
@@ -28,10 +31,16 @@ final class ConfigurationAudit {
             .distinct()
             .sorted()
             .collect(Collectors.joining(", "));
-    record(file.toString(), Result.DONE, "Changed keys: " + keys);
+    record(file.toString(), result, "Changed keys: " + keys);
   }
 
-  static void record(String file, Result result, String detail) {
+  /**
+   * Records an event of a file.
+   *
+   * @param file the path relative to the data folder
+   * @param detail may be empty, and must not contain secrets
+   */
+  public static void record(String file, Result result, String detail) {
     new AuditEvent(Actor.FILE, "configure", file, result).with("detail", detail).record();
   }
 }

@@ -1,0 +1,88 @@
+package io.stillpoint.system.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stillpoint.system.AdminClient;
+import io.stillpoint.system.Waits;
+import io.stillpoint.system.kill.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Changes the files of a running server, and reads what its audit trail says about each. */
+@Tag("OPS-10")
+class ConfigurationAuditIT {
+  @TempDir static Path data;
+  private static ServerProcess server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = ServerProcess.start(data, List.of(), Map.of("STILLPOINT_ADMIN_PORT", "0"));
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "etc/stillpoint.cfg, slowRequestMillis=soon, slowRequestMillis=500, done",
+    "etc/io.stillpoint.backup.cfg, gzipLevel=x, gzipLevel=2, done",
+    "etc/io.stillpoint.http.cfg, maxConnections=many, maxConnections=500, failed",
+    "etc/io.stillpoint.admin.cfg, itemExplorer=maybe, itemExplorer=false, failed"
+  })
+  void recordsWhetherComponentAcceptsChange(
+      String file, String invalid, String valid, String resultOfDeletion) throws IOException {
+    save(file, invalid);
+    assertResultOfChange(file, 1, "failed");
+    save(file, valid);
+    assertResultOfChange(file, 2, "done");
+    Files.delete(data.resolve(file));
+    assertResultOfChange(file, 3, resultOfDeletion);
+  }
+
+  @Test
+  void recordsNewInstance() throws IOException {
+    String file = "etc/io.stillpoint.sqlite-extra.cfg";
+    save(file, "instance=extra\nmemory=true");
+    assertResultOfChange(file, 1, "done");
+  }
+
+  /** Replaces a file in one step, so that the server sees exactly one change. */
+  private static void save(String file, String content) throws IOException {
+    Path draft = Files.writeString(data.resolve("draft"), content);
+    Files.move(draft, data.resolve(file), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Checks the two records of a file's latest change. Changes are numbered from 1. */
+  private static void assertResultOfChange(String file, int change, String expected) {
+    int records = 2 * change;
+    Waits.until(file + " has " + records + " records", () -> results(file).size() >= records);
+    assertEquals(List.of("started", expected), results(file).stream().skip(records - 2).toList());
+  }
+
+  private static List<String> results(String file) {
+    try {
+      return Files.readAllLines(data.resolve("log/audit.log")).stream()
+          .filter(line -> line.endsWith("}"))
+          .map(AdminClient::parse)
+          .filter(event -> event.path("resource").asText().equals(file))
+          .map(event -> event.get("result").asText())
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
