@@ -20,6 +20,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
+import io.stillpoint.engine.item.read.KeyReadLimiter;
 import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.item.read.SearchSpec;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -400,7 +401,8 @@ class VectorIndexTest extends VerifyFixture {
               ServiceException.class,
               () ->
                   Stages.await(
-                      new RangeReader(access, null).search(ACCOUNT, spec, memory, deadline)));
+                      new RangeReader(access, null, new KeyReadLimiter())
+                          .search(ACCOUNT, spec, memory, deadline)));
       assertContains("ran out of time after comparing 1 vectors", error.getMessage());
       assertEquals(size == 1, error.isRetryable());
     }

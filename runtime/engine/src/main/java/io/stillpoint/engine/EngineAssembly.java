@@ -25,6 +25,7 @@ import io.stillpoint.engine.dynamodb.transaction.TransactGetItemsOperation;
 import io.stillpoint.engine.dynamodb.transaction.TransactWriteItemsOperation;
 import io.stillpoint.engine.item.read.CollectionSizes;
 import io.stillpoint.engine.item.read.ItemReader;
+import io.stillpoint.engine.item.read.KeyReadLimiter;
 import io.stillpoint.engine.item.read.RangeReader;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.TokenSweeper;
@@ -74,10 +75,11 @@ public final class EngineAssembly implements AutoCloseable {
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
     WriteCommitter committer = new WriteCommitter(access.workers());
     TransactionAffinity affinity = new TransactionAffinity(tables.registry(), clock);
+    KeyReadLimiter keyReads = new KeyReadLimiter();
     DataPlane engine =
         new DataPlane(
-            new ItemReader(access, meter),
-            new RangeReader(access, meter),
+            new ItemReader(access, meter, keyReads),
+            new RangeReader(access, meter, keyReads),
             new ItemWriter(access, committer, meter),
             new TransactionWriter(access, committer, meter, tokenSweeper, affinity, clock),
             new CollectionSizes(access),

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(SharedServer.class)
 class DenseItemsIT {
   private static final int ITEMS = 16;
-  private static final Map<String, String> ENVIRONMENT =
+  static final Map<String, String> ENVIRONMENT =
       Map.of(
           "AWS_ACCESS_KEY_ID",
           "local",
@@ -273,7 +273,7 @@ class DenseItemsIT {
     return "{'k':{'N':'" + item + "'}}";
   }
 
-  private static String join(int count, IntFunction<String> element) {
+  static String join(int count, IntFunction<String> element) {
     return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
   }
 }

@@ -51,9 +51,11 @@ public final class ItemReader {
   private final TableAccess access;
   private final ReadMeter meter;
   private final ReadOffloader offloader;
+  private final KeyReadLimiter limiter;
 
-  public ItemReader(TableAccess access, ReadMeter meter) {
+  public ItemReader(TableAccess access, ReadMeter meter, KeyReadLimiter limiter) {
     this.meter = meter;
+    this.limiter = limiter;
     this.access = access;
     offloader = new ReadOffloader(access.workers());
   }
@@ -160,7 +162,7 @@ public final class ItemReader {
                 outOfMemory = count == 0;
                 return outOfMemory
                     ? Stages.completed(List.<ReadItem>of())
-                    : get(account, lookup.slice(items.size(), count), memory, deadline);
+                    : limiter.withKeys(count, allowed -> read(lookup.slice(items.size(), allowed)));
               })
           .thenApply(
               read -> {
@@ -168,6 +170,12 @@ public final class ItemReader {
                 memory.resize(jsonBytes);
                 return true;
               });
+    }
+
+    private CompletionStage<List<ReadItem>> read(KeyLookup slice) {
+      // Release the memory of the keys that the limiter has not allowed.
+      memory.resize(jsonBytes + slice.keys().size() * MemoryBudget.MAX_ITEM_BYTES);
+      return get(account, slice, memory, deadline);
     }
 
     private CompletionStage<Void> skipIfRetryable(RuntimeException e) {
@@ -216,17 +224,7 @@ public final class ItemReader {
           List<ReadKey> keys = encode(lookups, tables);
           tables.values().forEach(table -> admit(table, lookups));
           List<TableRevision> revisions = tables.values().stream().map(TableHandle::at).toList();
-          CompletionStage<?> reserved =
-              keys.size() <= MemoryBudget.MAX_KEYS_PER_READ
-                      && memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
-                  ? Stages.completed(memory)
-                  : Stages.offload(
-                      offloader.workers(),
-                      () ->
-                          memory.reserve(
-                              measure(revisions, keys, storage, memory, deadline), deadline));
-          return reserved
-              .thenCompose(held -> storage.read(revisions, keys, true, deadline))
+          return readAtomically(revisions, keys, storage, memory, deadline)
               .thenApply(
                   entries -> {
                     for (int i = 0; i < entries.size(); i++) {
@@ -249,6 +247,29 @@ public final class ItemReader {
               memory.resize(storedBytes);
               return offloader.process(entries, () -> project(lookups, entries));
             });
+  }
+
+  /** Reads all keys in one call. Measures them first, unless there is room for the worst case. */
+  private CompletionStage<List<Entry>> readAtomically(
+      List<TableRevision> tables,
+      List<ReadKey> keys,
+      StorageEngine storage,
+      MemoryBudget.Reservation memory,
+      Deadline deadline) {
+    return limiter.withKeys(
+        keys.size(),
+        allowed -> {
+          CompletionStage<?> reserved =
+              allowed == keys.size()
+                      && memory.tryReserveWorstCase(keys.size() * MemoryBudget.MAX_ITEM_BYTES)
+                  ? Stages.completed(memory)
+                  : Stages.offload(
+                      offloader.workers(),
+                      () ->
+                          memory.reserve(
+                              measure(tables, keys, allowed, storage, memory, deadline), deadline));
+          return reserved.thenCompose(held -> storage.read(tables, keys, true, deadline));
+        });
   }
 
   /** Admits those lookups of a transaction that are on one table. */
@@ -293,13 +314,15 @@ public final class ItemReader {
   private static long measure(
       List<TableRevision> tables,
       List<ReadKey> keys,
+      int allowedKeys,
       StorageEngine storage,
       MemoryBudget.Reservation memory,
       Deadline deadline) {
+    int keysPerRead = Math.min(LARGE_ITEMS_PER_READ, allowedKeys);
     long storedBytes = 0;
     long itemBytes = 0;
     for (int from = 0; from < keys.size(); ) {
-      int count = memory.growForItems(Math.min(LARGE_ITEMS_PER_READ, keys.size() - from), deadline);
+      int count = memory.growForItems(Math.min(keysPerRead, keys.size() - from), deadline);
       if (count == 0) {
         throw memory.exhaustedError();
       }

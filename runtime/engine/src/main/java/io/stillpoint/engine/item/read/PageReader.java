@@ -29,7 +29,7 @@ final class PageReader {
   /**
    * Limits over-reading when items are fetched for a local index: three large items fill a page.
    */
-  private static final int MAX_FETCHES_PER_READ = Math.min(25, MemoryBudget.MAX_KEYS_PER_READ);
+  private static final int MAX_FETCHES_PER_READ = 25;
 
   private static final int UNFILTERED_ENTRIES_PER_READ = 1_000;
 
@@ -39,6 +39,7 @@ final class PageReader {
   private final PageSpec spec;
   private final StorageEngine storage;
   private final ReadOffloader offloader;
+  private final KeyReadLimiter limiter;
   private final List<ReadItem> items = new ArrayList<>();
   private final List<Long> fetchedSizes = new ArrayList<>();
 
@@ -55,7 +56,12 @@ final class PageReader {
   private @Nullable KeyRange remaining;
 
   /** Creates a reader, validating the projection and filter against the source. */
-  PageReader(ReadSource source, PageSpec spec, StorageEngine storage, ReadOffloader offloader) {
+  PageReader(
+      ReadSource source,
+      PageSpec spec,
+      StorageEngine storage,
+      ReadOffloader offloader,
+      KeyReadLimiter limiter) {
     this.source = source;
     this.selection = ResultSelection.of(source, spec.select(), spec.filter(), spec.projection());
     this.filterAttributes = spec.filter() == null ? Set.of() : spec.filter().attributes().all();
@@ -63,6 +69,7 @@ final class PageReader {
     this.spec = spec;
     this.storage = storage;
     this.offloader = offloader;
+    this.limiter = limiter;
   }
 
   /** Reads from the start of a range until the page is full. A null range yields an empty page. */
@@ -82,7 +89,7 @@ final class PageReader {
               if (!mayHaveEndedEarly()) {
                 return Stages.completed(toPage(range, segment));
               }
-              PageReader again = new PageReader(source, spec, storage, offloader);
+              PageReader again = new PageReader(source, spec, storage, offloader, limiter);
               again.readsValues = true;
               return again.read(range, memory, deadline);
             });
@@ -165,6 +172,14 @@ final class PageReader {
    */
   private CompletionStage<Boolean> readNext(
       int limit, KeyRange.@Nullable Segment only, Deadline deadline) {
+    return selection.fetchesItems()
+        ? limiter.withKeys(
+            Math.min(limit, MAX_FETCHES_PER_READ), allowed -> readEntries(allowed, only, deadline))
+        : readEntries(limit, only, deadline);
+  }
+
+  private CompletionStage<Boolean> readEntries(
+      int limit, KeyRange.@Nullable Segment only, Deadline deadline) {
     return storage
         .range(request(requireNonNull(remaining), limit), deadline)
         .thenCompose(
@@ -212,7 +227,7 @@ final class PageReader {
         source.table().at(),
         source.space(),
         range,
-        selection.fetchesItems() ? Math.min(entries, MAX_FETCHES_PER_READ) : entries,
+        entries,
         bounds.remainingBytes(),
         readsValues ? Fetch.VALUES : Fetch.HEADERS,
         spec.consistent());

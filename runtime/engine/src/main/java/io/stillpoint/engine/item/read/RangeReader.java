@@ -40,10 +40,12 @@ public final class RangeReader {
   private final TableAccess access;
   private final ReadMeter meter;
   private final ReadOffloader offloader;
+  private final KeyReadLimiter limiter;
   private final SearchQueue searches = new SearchQueue();
 
-  public RangeReader(TableAccess access, ReadMeter meter) {
+  public RangeReader(TableAccess access, ReadMeter meter, KeyReadLimiter limiter) {
     this.meter = meter;
+    this.limiter = limiter;
     this.access = access;
     offloader = new ReadOffloader(access.workers());
   }
@@ -70,7 +72,7 @@ public final class RangeReader {
             IndexKeys.requireScalarKeys(table.definition(), spec.projection().attributes());
           }
           requireNonKeyFilter(source, spec.filter());
-          PageReader reader = new PageReader(source, spec, storage, offloader);
+          PageReader reader = new PageReader(source, spec, storage, offloader, limiter);
           requireProjectedFilter(source, spec.filter());
           meter.admitPage(table, source.index(), condition.partition());
           return reader.read(range, memory, deadline).thenApply(page -> charge(table, page, spec));
@@ -97,7 +99,7 @@ public final class RangeReader {
           ScanOrderMarker marker =
               new ScanOrderMarker(table.definition().lineage().scanOrderSince());
           KeyRange range = scanRange(source, marker.strip(spec.startKey()), segment);
-          PageReader reader = new PageReader(source, spec, storage, offloader);
+          PageReader reader = new PageReader(source, spec, storage, offloader, limiter);
           meter.admitPage(table, source.index(), List.of());
           return reader
               .read(range, memory, deadline)
