@@ -40,6 +40,9 @@ final class MigrationWorker implements AutoCloseable {
   /** How long after the request to finish the application's last changes may still arrive. */
   private static final Duration LAST_CHANGES = Duration.ofSeconds(10);
 
+  /** A clock that is set back by less than this only delays a request to finish. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
+
   /** A source that refuses every cursor would otherwise be scanned forever. */
   private static final int MAX_FUTILE_RESTARTS = 3;
 
@@ -126,6 +129,9 @@ final class MigrationWorker implements AutoCloseable {
           "The source could not be read to its end in time. Its stream must work, so its database must not be read-only. "
               + checkpoint.messages().problem());
     }
+    if (checkpoint.state() instanceof Finishing && hasClockGoneBack()) {
+      refuseToFinish("The server's clock was set back. Run migration:finish again.");
+    }
     if (checkpoint.state() instanceof Stopped) {
       close();
       return SLICE;
@@ -156,6 +162,12 @@ final class MigrationWorker implements AutoCloseable {
       }
     }
     return delayAfter(until);
+  }
+
+  /** Until such a clock has caught up, the source cannot seem quiet, nor a request expire. */
+  private boolean hasClockGoneBack() {
+    Instant limit = context.now().plus(CLOCK_TOLERANCE);
+    return started.isAfter(limit) || stream.lastChange.isAfter(limit);
   }
 
   private void poll() {
