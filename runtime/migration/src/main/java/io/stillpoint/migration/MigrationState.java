@@ -107,5 +107,10 @@ sealed interface MigrationState {
     FinishRequest renew(Instant now) {
       return of(quietSeconds, now);
     }
+
+    /** Returns whether the clock that made the request was ahead by more than its timeout. */
+    boolean isFromFuture(Instant now) {
+      return expires.isAfter(renew(now).expires().plus(TIMEOUT));
+    }
   }
 }

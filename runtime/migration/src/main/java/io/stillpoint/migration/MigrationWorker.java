@@ -129,8 +129,10 @@ final class MigrationWorker implements AutoCloseable {
           "The source could not be read to its end in time. Its stream must work, so its database must not be read-only. "
               + checkpoint.messages().problem());
     }
-    if (checkpoint.state() instanceof Finishing && hasClockGoneBack()) {
-      refuseToFinish("The server's clock was set back. Run migration:finish again.");
+    if (checkpoint.state() instanceof Finishing finishing
+        && hasClockGoneBack(finishing.request())) {
+      refuseToFinish(
+          "The server's clock was set back, or is behind another server's. Check the clocks, and run migration:finish again.");
     }
     if (checkpoint.state() instanceof Stopped) {
       close();
@@ -165,9 +167,11 @@ final class MigrationWorker implements AutoCloseable {
   }
 
   /** Until such a clock has caught up, the source cannot seem quiet, nor a request expire. */
-  private boolean hasClockGoneBack() {
+  private boolean hasClockGoneBack(FinishRequest request) {
     Instant limit = context.now().plus(CLOCK_TOLERANCE);
-    return started.isAfter(limit) || stream.lastChange.isAfter(limit);
+    return started.isAfter(limit)
+        || stream.lastChange.isAfter(limit)
+        || request.isFromFuture(context.now());
   }
 
   private void poll() {

@@ -769,6 +769,21 @@ class MigrationTest {
   }
 
   @Test
+  void refusesToFinishIfClockIsSetBackDuringRestart() {
+    clock.setWallClockError(Duration.ofHours(1));
+    start(0);
+    awaitState("FOLLOWING");
+    target.migrations.finish(ACCOUNT, "Orders", 600, false);
+
+    target.close();
+    clock.setWallClockError(Duration.ZERO);
+    target = new Server(backend, Duration.ofMinutes(1), Duration.ZERO);
+
+    assertContains("clock was set back", awaitState("FOLLOWING").notes().toString());
+    assertEquals(Migrations.State.FINISHED, finish().state());
+  }
+
+  @Test
   void showsLagAfterClockWasAhead() {
     clock.setWallClockError(Duration.ofHours(1));
     start(0);
