@@ -60,6 +60,18 @@ class ConfigurationAuditIT {
     assertResultOfChange(file, 1, "done");
   }
 
+  @Test
+  void recordsInstanceAsFailedUntilItsBackendAcceptsIt() throws IOException {
+    String file = "etc/io.stillpoint.sqlite-mistyped.cfg";
+    String settings = "instance=mistyped\nmemory=true\nreaders=";
+    save(file, settings + "many");
+    assertResultOfChange(file, 1, "failed");
+    save(file, settings + "0");
+    assertResultOfChange(file, 2, "failed");
+    save(file, settings + "2");
+    assertResultOfChange(file, 3, "done");
+  }
+
   /** Replaces a file in one step, so that the server sees exactly one change. */
   private static void save(String file, String content) throws IOException {
     Path draft = Files.writeString(data.resolve("draft"), content);

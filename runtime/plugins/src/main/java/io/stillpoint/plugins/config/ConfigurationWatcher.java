@@ -89,6 +89,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
   private volatile @Nullable String changingPid;
 
   // The remaining fields are confined to the poller.
+  private final ConfigurationLoader loader;
   private final Map<Reading, InstanceUpdate> updates = new HashMap<>();
   private List<Reading> lastRead = List.of();
   private List<Reading> lastReconciled = List.of();
@@ -102,6 +103,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
     configurations =
         new Configurations(context, admin, Path.of(context.getProperty("stillpoint.etc")));
     folders = new ConfigurationFolders(configurations.etc(), context::getProperty);
+    loader = new ConfigurationLoader(configurations);
     this.engine = engine;
     this.guard = guard;
     Future<?> unused =
@@ -191,6 +193,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
 
   private void poll() {
     try {
+      loader.auditResults();
       List<Reading> files = read();
       // An editor may be in the middle of saving.
       boolean settled = files.equals(lastRead);
@@ -269,7 +272,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
             updates
                 .computeIfAbsent(
                     reading, key -> new InstanceUpdate(configurations, engine, guard, file))
-                .advance(running);
+                .advance(running, loader);
       } else {
         refusal = apply(running, file);
       }
@@ -376,14 +379,10 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       }
     }
     if (problem.isEmpty()) {
-      ConfigurationAudit.recordChange(old == null ? Map.of() : old.values(), file, Result.STARTED);
-      if (running == null) {
-        configurations.add(file);
-      } else {
-        configurations.replace(running, file);
+      loader.load(running, file);
+      if (file.instance().isEmpty() && misnamed(file).isEmpty()) {
+        auditCompletion(file);
       }
-      LOG.info("Loaded {}", file);
-      auditCompletion(file);
     }
     return problem;
   }

@@ -3,6 +3,8 @@ package io.stillpoint.plugins.config;
 import static io.stillpoint.support.config.ConfigurationFile.ANY_BUNDLE;
 import static io.stillpoint.support.config.ConfigurationFile.URI_PROPERTY;
 
+import io.stillpoint.api.backend.BackendProperties;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.support.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
@@ -105,6 +107,20 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
   /** Returns the problem that a configuration's component reports, if any. */
   Optional<String> problem(String pid) {
     return status(pid).map(status -> (String) status.getProperty(ConfigurationStatus.PROBLEM));
+  }
+
+  /** Returns whether a configuration's component reports that it has no valid settings. */
+  boolean isUnusable(Running running) {
+    return status(running.pid())
+        .filter(status -> Boolean.FALSE.equals(status.getProperty(ConfigurationStatus.USABLE)))
+        .isPresent();
+  }
+
+  /** Returns the storage service of an instance, whatever its status. A trial does not count. */
+  Optional<ServiceReference<StorageEngine>> storage(String instance) {
+    return services(StorageEngine.class, "(!" + ConfigurationStatus.TRIAL_FILTER + ")").stream()
+        .filter(service -> instance.equals(service.getProperty(BackendProperties.INSTANCE)))
+        .findAny();
   }
 
   <S> List<ServiceReference<S>> services(Class<S> type, @Nullable String filter) {

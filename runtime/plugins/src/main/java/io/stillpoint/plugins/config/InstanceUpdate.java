@@ -14,7 +14,6 @@ import io.stillpoint.support.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.ConfigurationAudit;
 import io.stillpoint.support.config.ConfigurationFile;
-import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.IdentityFile;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,16 +92,18 @@ final class InstanceUpdate implements AutoCloseable {
    * Advances the update. Call it again until the running configuration equals the file.
    *
    * @param running the configuration of the same instance and backend
+   * @param loader applies the file if the instance does not serve
    * @return why the file is not in effect; empty if it is, or if it is too early to tell
    */
-  Optional<String> advance(Running running) throws IOException, InterruptedException {
+  Optional<String> advance(Running running, ConfigurationLoader loader)
+      throws IOException, InterruptedException {
     if (failure != null) {
       return Optional.of(failure);
     }
     ServiceReference<StorageEngine> current = currentService().orElse(null);
-    if (current == null || isUnusable(running)) {
+    if (current == null || configurations.isUnusable(running)) {
       // There is nothing to keep. The engine still verifies the database before it admits it.
-      load(running);
+      loader.load(running, file);
       return Optional.empty();
     }
     boolean serving = isServing(current);
@@ -136,7 +137,7 @@ final class InstanceUpdate implements AutoCloseable {
     }
     close();
     if (!serving) {
-      load(running);
+      loader.load(running, file);
     } else if (!durable && guard.holdsData(name)) {
       fail("The change needs a restart of the instance, which would lose its data in memory.");
     } else {
@@ -249,12 +250,6 @@ final class InstanceUpdate implements AutoCloseable {
     }
   }
 
-  private void load(Running running) throws IOException {
-    configurations.replace(running, file);
-    LOG.info("Loaded {}", file);
-    ConfigurationAudit.recordChange(running.file().values(), file, Result.DONE);
-  }
-
   /** Waits until a service's successor serves, or returns why it does not. */
   private Optional<String> awaitRestart(ServiceReference<StorageEngine> previous)
       throws InterruptedException {
@@ -279,11 +274,7 @@ final class InstanceUpdate implements AutoCloseable {
   }
 
   private Optional<ServiceReference<StorageEngine>> currentService() {
-    return configurations
-        .services(StorageEngine.class, "(!" + ConfigurationStatus.TRIAL_FILTER + ")")
-        .stream()
-        .filter(service -> name.equals(service.getProperty(BackendProperties.INSTANCE)))
-        .findAny();
+    return configurations.storage(name);
   }
 
   /** Returns whether a service property holds the name of a constant. */
@@ -301,13 +292,6 @@ final class InstanceUpdate implements AutoCloseable {
   private boolean isServing(ServiceReference<StorageEngine> service) {
     return engine.instances((Long) service.getProperty(Constants.SERVICE_BUNDLEID)).stream()
         .anyMatch(instance -> instance.name().equals(name) && instance.isServing());
-  }
-
-  private boolean isUnusable(Running running) {
-    return configurations
-        .status(running.pid())
-        .filter(status -> text(status, ConfigurationStatus.USABLE).equals("false"))
-        .isPresent();
   }
 
   private void fail(String problem) throws IOException {
