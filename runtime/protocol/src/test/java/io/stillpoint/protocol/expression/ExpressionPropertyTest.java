@@ -1,6 +1,7 @@
 package io.stillpoint.protocol.expression;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.format.item.AttributeValue;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("DDB-9")
 class ExpressionPropertyTest {
   private static final int ROUNDS = 1_000 * Integer.getInteger("stillpoint.rounds", 1);
+  private static final Duration HANG_LIMIT = Duration.ofSeconds(10);
 
   private final long seed = Long.getLong("stillpoint.seed", System.nanoTime());
   private final Random random = new Random(seed);
@@ -146,16 +148,12 @@ class ExpressionPropertyTest {
 
   @Test
   void malformedExpressionRaisesOnlyClientErrors() {
-    Assertions.assertTimeout(
-        Duration.ofSeconds(60),
-        () -> {
-          for (int i = 0; i < ROUNDS; i++) {
-            for (ExpressionKind kind : EnumSet.complementOf(EnumSet.of(ExpressionKind.STATEMENT))) {
-              evaluateIfValid(kind, mutated(printer.print(legal(kind))));
-            }
-          }
-        },
-        context(""));
+    for (int i = 0; i < ROUNDS; i++) {
+      for (ExpressionKind kind : EnumSet.complementOf(EnumSet.of(ExpressionKind.STATEMENT))) {
+        String text = mutated(printer.print(legal(kind)));
+        assertTimeout(HANG_LIMIT, () -> evaluateIfValid(kind, text), () -> context(text));
+      }
+    }
   }
 
   private String mutated(String legal) {
