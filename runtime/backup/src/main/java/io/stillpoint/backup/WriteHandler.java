@@ -30,7 +30,6 @@ import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
-import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -404,8 +403,7 @@ final class WriteHandler extends BackupJobHandler {
             .next(new StoreOwner(context.host()).assignDeployment())
             .withTimeline(context.host().timelines().current(instance));
     return ChangeLogSettings.of(table).hasRecovery()
-        ? predecessors.besideArchive(
-            next, context.host().changeLogs().withLog(table, ChangeLog::endTime))
+        ? context.host().changeLogs().withLog(table, log -> predecessors.besideArchive(next, log))
         : next;
   }
 

@@ -303,6 +303,26 @@ class LatestDataTest extends DeploymentsFixture {
   }
 
   @Test
+  void asksIfAnotherDeploymentListsLaterNamesakeOfForeignTable() {
+    BackupServer first = start("first");
+    createAndBackUp(first, "Music", 1);
+    delete(first, "Music");
+    saveAndLose(first);
+    BackupServer second = start("second");
+    second.createTable("Music", 2, 1);
+    String later = backUp(second, "Music");
+    saveAndLose(second);
+
+    BackupServer third = start("third");
+    String own = third.service.deployment();
+    third.saver.run();
+
+    TableStep step = third.recovery.plan(new Request(own, null, null, true)).tables().get(0);
+    assertEquals(Action.BLOCKED, step.action());
+    assertContains(later, step.note());
+  }
+
+  @Test
   void recoversLastTableOfNameAfterEarlierRecovery() {
     BackupServer lost = start("lost");
     createAndBackUp(lost, "Music", 1);

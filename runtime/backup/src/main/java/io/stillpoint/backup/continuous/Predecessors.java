@@ -4,10 +4,12 @@ import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -38,7 +40,7 @@ public final class Predecessors {
   /** Returns a position above all that the store has. Blocks. */
   public Position next(String deployment) {
     Instant lastSave = SavedState.loadIntact(store, deployment).map(SavedState::time).orElse(null);
-    return new Position(deployment, lastSave, null, nextEra(), 0);
+    return new Position(deployment, lastSave, null, nextEra(), 0, null);
   }
 
   private long nextEra() {
@@ -62,18 +64,30 @@ public final class Predecessors {
 
   /**
    * Moves the position of a backup into the era of its table's archive, which must be able to
-   * overtake it.
+   * overtake it. Blocks.
    *
    * @param next the result of {@link #next}
-   * @param logEnd a log time after every write in the backup
+   * @param log the table's log, which must already have every write in the backup
    */
-  public Position besideArchive(Position next, long logEnd) {
+  public Position besideArchive(Position next, ChangeLog log) {
     Position last =
         ofTable.stream()
             .map(RestoreSource::position)
             .filter(Objects::nonNull)
             .max(Position.ORDER)
             .orElse(next);
-    return next.withEra(last.era()).withSequence(Math.max(logEnd, last.sequence() + 1));
+    Position beside =
+        next.withEra(last.era()).withSequence(Math.max(log.endTime(), last.sequence() + 1));
+    return archiveEnd(last.era())
+        .filter(end -> !log.endsBefore(log.head().next(), end))
+        .map(beside::withSupersededEnd)
+        .orElse(beside);
+  }
+
+  private Optional<Instant> archiveEnd(long era) {
+    return ofTable.stream()
+        .filter(source -> source instanceof Archive && source.era() == era)
+        .max(RestoreSource.ORDER)
+        .map(archive -> ((Archive) archive).archivedUntil());
   }
 }

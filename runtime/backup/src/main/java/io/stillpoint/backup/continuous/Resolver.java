@@ -7,6 +7,7 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -43,7 +44,8 @@ public final class Resolver {
     if (sources.isEmpty()) {
       return Optional.empty();
     }
-    S latest = Collections.max(sources, RestoreSource.ORDER);
+    List<S> candidates = sources.stream().filter(source -> !isSuperseded(source, sources)).toList();
+    S latest = Collections.max(candidates, RestoreSource.ORDER);
     if (isAbandoned(latest)) {
       // It may still be the right data: a swap may have taken the table away before that happened.
       throw undecided("The last data is from a timeline that its database has abandoned.", sources);
@@ -62,6 +64,16 @@ public final class Resolver {
             .map(archive -> ChangeLogSettings.of(archive.table()).recoveryId())
             .toList();
     return Set.copyOf(recoveryIds).size() < recoveryIds.size();
+  }
+
+  /** Returns whether a source is an archive that has not grown since a backup found it behind. */
+  private boolean isSuperseded(RestoreSource source, List<? extends RestoreSource> sources) {
+    return source instanceof Archive archive
+        && sources.stream()
+            .filter(other -> other.era() == archive.era() && !isAbandoned(other))
+            .map(RestoreSource::position)
+            .filter(Objects::nonNull)
+            .anyMatch(position -> archive.archivedUntil().equals(position.supersededEnd()));
   }
 
   private boolean isAbandoned(RestoreSource source) {

@@ -22,13 +22,17 @@ import org.jspecify.annotations.Nullable;
  *     a swap or a recreated table may be on an unrelated one, and a short rollback starts none
  * @param sequence orders the positions of one era. It is a time of the change log, which never
  *     decreases, whatever the clocks do. The data has all records before that time
+ * @param supersededEnd for a backup of writes that were not archived yet, the time at which its
+ *     era's archive ended; otherwise null. While the archive still ends there, the backup is later,
+ *     even if a heartbeat from a faster clock raises the archive's sequence
  */
 public record Position(
     String deployment,
     @Nullable Instant lastSave,
     @Nullable String timeline,
     long era,
-    long sequence) {
+    long sequence,
+    @Nullable Instant supersededEnd) {
   /** Orders the positions of one table name, earliest first. */
   public static final Comparator<Position> ORDER =
       Comparator.comparingLong(Position::era).thenComparingLong(Position::sequence);
@@ -40,18 +44,23 @@ public record Position(
               fields.optional("lastSave", ISO_TIME, Position::lastSave),
               fields.optional("timeline", TEXT, Position::timeline),
               fields.required("era", LONG, Position::era),
-              fields.required("sequence", LONG, Position::sequence));
+              fields.required("sequence", LONG, Position::sequence),
+              fields.optional("supersededEnd", ISO_TIME, Position::supersededEnd));
 
   public Position withTimeline(@Nullable String newTimeline) {
-    return new Position(deployment, lastSave, newTimeline, era, sequence);
+    return new Position(deployment, lastSave, newTimeline, era, sequence, supersededEnd);
   }
 
   public Position withEra(long newEra) {
-    return new Position(deployment, lastSave, timeline, newEra, sequence);
+    return new Position(deployment, lastSave, timeline, newEra, sequence, supersededEnd);
   }
 
   public Position withSequence(long newSequence) {
-    return new Position(deployment, lastSave, timeline, era, newSequence);
+    return new Position(deployment, lastSave, timeline, era, newSequence, supersededEnd);
+  }
+
+  public Position withSupersededEnd(Instant archiveEnd) {
+    return new Position(deployment, lastSave, timeline, era, sequence, archiveEnd);
   }
 
   /** Returns whether the backup or archive began after a state had been saved. */

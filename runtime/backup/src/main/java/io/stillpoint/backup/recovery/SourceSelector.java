@@ -14,6 +14,7 @@ import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.Throwables;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +54,7 @@ final class SourceSelector {
   /** The state of the deployment to recover, or null if the store has none that applies. */
   private final @Nullable SavedState state;
 
-  /** The tables that this server has, or that another deployment had at its last save. */
+  /** The tables that this server has, or that only another deployment had at its last save. */
   private final Set<TableId> listedTables = new HashSet<>();
 
   private final Listing<RestoreSource> listing;
@@ -70,8 +71,12 @@ final class SourceSelector {
     for (SavedState other : deployments.others()) {
       other.tables().forEach(table -> listedTables.add(table.id()));
     }
-    host.registrations().forEach(row -> listedTables.add(row.table()));
     listing = Listing.all(service.stores().store());
+    // A deployment that has got a new ID, or has a clone, shares its tables with another state.
+    listing.sources().stream()
+        .filter(this::isOfSelectedDeployment)
+        .forEach(source -> listedTables.remove(source.table().id()));
+    host.registrations().forEach(row -> listedTables.add(row.table()));
     resolver = service.continuous().resolver(states);
     supersededTimelines =
         service.continuous().timelines().superseded(SavedState.supersededIn(states));
@@ -175,7 +180,7 @@ final class SourceSelector {
     }
     if (saved == null && atLoss.isEmpty()) {
       // The name was free when the deployment was lost.
-      return resolver.lastTable(unlisted);
+      return lastUnlistedTable(sources, unlisted);
     }
     List<RestoreSource> successors =
         unlisted.stream().filter(source -> mayBeOfSuccessor(source, atLoss)).toList();
@@ -189,6 +194,25 @@ final class SourceSelector {
       return resolver.lastTable(successors);
     }
     throw Resolver.competingTables(Stream.concat(atLoss.stream(), successors.stream()).toList());
+  }
+
+  /**
+   * Returns the sources of the last unlisted table.
+   *
+   * @throws BackupException if that is of another deployment, and a listed table is later
+   */
+  private List<RestoreSource> lastUnlistedTable(
+      List<RestoreSource> sources, List<RestoreSource> unlisted) {
+    List<RestoreSource> last = resolver.lastTable(unlisted);
+    if (last.isEmpty()
+        || last.stream().anyMatch(source -> isOfSelectedDeployment(source) || isOwn(source))) {
+      return last;
+    }
+    long era = Collections.max(last, RestoreSource.ORDER).era();
+    if (sources.stream().anyMatch(source -> !isOwn(source) && source.era() > era)) {
+      throw Resolver.competingTables(sources);
+    }
+    return last;
   }
 
   /** Returns the sources of the table that the selected deployment last had under a name. */
@@ -224,6 +248,10 @@ final class SourceSelector {
           .allMatch(each -> source.table().created().isAfter(each.table().created()));
     }
     return isOwn(source) || atLoss.stream().allMatch(each -> each.era() < source.era());
+  }
+
+  private boolean isOfSelectedDeployment(RestoreSource source) {
+    return state != null && source.deployment().equals(Optional.of(state.deployment()));
   }
 
   private boolean isOwn(RestoreSource source) {

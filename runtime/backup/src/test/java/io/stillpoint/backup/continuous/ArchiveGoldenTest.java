@@ -34,7 +34,7 @@ class ArchiveGoldenTest {
           TABLE,
           day(5),
           CYCLES,
-          new Position("d1", null, null, 2, 77),
+          new Position("d1", null, null, 2, 77, null),
           new ClockFaults(
               List.of(new ClockFaults.Period(day(1), day(2))),
               List.of(new ClockFaults.Period(day(3), day(4)))));

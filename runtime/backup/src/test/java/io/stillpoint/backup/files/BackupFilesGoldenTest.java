@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("RT-12")
 class BackupFilesGoldenTest {
 
-  private static final Position POSITION = new Position("d1", day(3), "t1", 2, 77);
+  private static final Position POSITION = new Position("d1", day(3), "t1", 2, 77, null);
   private static final List<Manifest.DataFile> FILES =
       List.of(new Manifest.DataFile("data/0.json.gz", 3, 25, "aa", "bb"));
 
@@ -36,6 +36,8 @@ class BackupFilesGoldenTest {
   @Test
   void catalogRow() {
     assertSameFields("backup-info.json", info(POSITION), BackupInfo.CODEC);
+    assertSameFields(
+        "backup-info.superseding.json", info(POSITION.withSupersededEnd(day(1))), BackupInfo.CODEC);
   }
 
   @Test
