@@ -1,5 +1,7 @@
 package io.stillpoint.migration;
 
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -8,9 +10,12 @@ import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.migration.client.DynamoDbTransport;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The services that migrations use.
@@ -23,6 +28,24 @@ record MigrationContext(
     DynamoDbTransport transport,
     RecordSigner signer,
     Executor polls) {
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+
+  /**
+   * Repeats work that the job has overtaken, by fencing the copy or saving its checkpoint. The work
+   * must locate the copy itself. Blocks.
+   */
+  static <T> T retryIfStale(Supplier<T> work) {
+    for (Deadline deadline = Deadline.after(RETRY_TIMEOUT); ; ) {
+      try {
+        return work.get();
+      } catch (StaleRevisionException e) {
+        if (deadline.hasPassed() || !Wait.pause(RETRY_INTERVAL)) {
+          throw e;
+        }
+      }
+    }
+  }
 
   Instant now() {
     return host.clock().instant();

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Summarizes migrations for operators, from the checkpoints in their copies. Thread-safe. */
 final class MigrationReporter {
@@ -47,9 +48,9 @@ final class MigrationReporter {
       if (table == null || !table.table().equals(target.id())) {
         return Optional.empty();
       }
-      return unavailable.call(
-          table.instance(),
-          () -> context.locate(table).filter(target::is).flatMap(copy -> summarize(copy, report)));
+      Supplier<Optional<Summary>> read =
+          () -> context.locate(table).filter(target::is).flatMap(copy -> summarize(copy, report));
+      return unavailable.call(table.instance(), () -> MigrationContext.retryIfStale(read));
     } catch (StorageException | ServiceException e) {
       return Optional.of(
           new Summary(

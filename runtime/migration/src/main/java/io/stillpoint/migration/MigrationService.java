@@ -274,18 +274,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
 
   /** Repeats a command that the job has overtaken. */
   private static <T> T retry(Supplier<T> command) {
-    return run(
-        () -> {
-          for (Deadline deadline = Deadline.after(TIMEOUT); ; ) {
-            try {
-              return command.get();
-            } catch (StaleRevisionException e) {
-              if (deadline.hasPassed() || !Wait.pause(POLL_INTERVAL)) {
-                throw e;
-              }
-            }
-          }
-        });
+    return run(() -> MigrationContext.retryIfStale(command));
   }
 
   private LocatedTable locate(String account, String table) {

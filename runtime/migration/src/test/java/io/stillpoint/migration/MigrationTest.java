@@ -104,10 +104,22 @@ class MigrationTest {
   /** The thread for which the target's instance times out, or null. */
   private volatile Thread timesOutFor;
 
+  /** Runs once, when the thread that has set it has next located a table of the target. */
+  private final ThreadLocal<Runnable> afterLocating = ThreadLocal.withInitial(() -> () -> {});
+
   private final AtomicInteger timeouts = new AtomicInteger();
   private final TestBackend backend =
       TestBackend.inMemory()
           .around("flush", (arguments, real) -> canFlush)
+          .around(
+              "describe",
+              (arguments, real) -> {
+                Object table = real.get();
+                Runnable hook = afterLocating.get();
+                afterLocating.remove();
+                hook.run();
+                return table;
+              })
           .before(
               "describe",
               deadline -> {
@@ -512,8 +524,25 @@ class MigrationTest {
   void healthNamesAMigrationThatIsBehind() {
     start(1);
     Result copying = new MigrationMonitor(target.migrations).execute();
-    assertEquals(Result.Status.OK, copying.getStatus());
+    assertEquals(Result.Status.OK, copying.getStatus(), copying::toString);
     assertContains("'Orders' is COPYING", copying.toString());
+  }
+
+  @Test
+  void healthIsGoodWhileAServerTakesOverTheMigration() {
+    start(0);
+    awaitState("FOLLOWING");
+    AtomicInteger fences = new AtomicInteger();
+    afterLocating.set(
+        () -> {
+          alter(target.engine, UnaryOperator.identity());
+          fences.incrementAndGet();
+        });
+
+    Result health = new MigrationMonitor(target.migrations).execute();
+
+    assertEquals(1, fences.get());
+    assertEquals(Result.Status.OK, health.getStatus(), health::toString);
   }
 
   @Test
