@@ -14,6 +14,11 @@ final class Gate implements AutoCloseable {
       "SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)"
           + " WHERE l.locktype = 'advisory' AND NOT l.granted AND a.datname = current_database()";
 
+  /** Otherwise PostgreSQL rolls back a blocked commit if it notices that the client has died. */
+  private static final String IGNORE_DEAD_CLIENT =
+      "PERFORM set_config(name, '0', false) FROM pg_settings"
+          + " WHERE name = 'client_connection_check_interval';";
+
   private final Run run;
   private final Connection holder;
 
@@ -21,14 +26,15 @@ final class Gate implements AutoCloseable {
    * Installs a closed gate.
    *
    * @param when the trigger clause, such as {@code BEFORE INSERT ON t FOR EACH ROW}; with {@code
-   *     DEFERRED}, the gate blocks at commit
+   *     DEFERRED}, the gate blocks at commit, and the commit outlives its client
    */
   Gate(Run run, String when) throws IOException, SQLException {
     this.run = run;
     boolean deferred = when.contains("DEFERRED");
     run.inject(
-        "CREATE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql AS"
-            + " 'BEGIN PERFORM pg_advisory_xact_lock_shared(7); RETURN NEW; END'");
+        "CREATE FUNCTION public.gate() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN "
+            + (deferred ? IGNORE_DEAD_CLIENT : "")
+            + " PERFORM pg_advisory_xact_lock_shared(7); RETURN NEW; END$$");
     run.inject(
         "CREATE "
             + (deferred ? "CONSTRAINT " : "")
