@@ -18,6 +18,7 @@
   <modules>
     <module>api-bundle</module>
     <module>runtime/backend-support</module>
+    <module>runtime/server-support</module>
     <module>runtime/format</module>
     <module>runtime/protocol</module>
     <module>sdk/tck</module>
@@ -209,6 +210,11 @@
       <dependency>
         <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-backend-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-server-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-server-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-engine</artifactId>
     </dependency>
     <dependency>

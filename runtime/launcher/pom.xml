@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-server-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-plugins</artifactId>
       <!-- The launcher uses only the package io.stillpoint.plugins.jar. -->
       <exclusions>
@@ -499,6 +503,11 @@
                   <outputDirectory>${distribution}/lib</outputDirectory>
                 </artifactItem>
                 <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-server-support</artifactId>
+                  <outputDirectory>${distribution}/lib</outputDirectory>
+                </artifactItem>
+                <artifactItem>
                   <groupId>org.osgi</groupId>
                   <artifactId>org.osgi.service.log</artifactId>
                   <outputDirectory>${distribution}/lib</outputDirectory>
@@ -550,6 +559,11 @@
                 <artifactItem>
                   <groupId>org.slf4j</groupId>
                   <artifactId>slf4j-nop</artifactId>
+                  <outputDirectory>${distribution}/lib/kit</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.stillpoint</groupId>
+                  <artifactId>stillpoint-server-support</artifactId>
                   <outputDirectory>${distribution}/lib/kit</outputDirectory>
                 </artifactItem>
                 <!-- The kit compiles mutants of backend sources, which use these annotations. -->

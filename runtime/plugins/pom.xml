@@ -26,6 +26,10 @@
       <artifactId>stillpoint-backend-support</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-server-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-server-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-api</artifactId>
     </dependency>
     <dependency>

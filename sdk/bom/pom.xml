@@ -31,6 +31,11 @@
       </dependency>
       <dependency>
         <groupId>io.stillpoint</groupId>
+        <artifactId>stillpoint-server-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stillpoint</groupId>
         <artifactId>stillpoint-format</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -31,6 +31,10 @@
       <artifactId>stillpoint-backend-support</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-server-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -14,6 +14,7 @@ module io.stillpoint.console {
   requires io.stillpoint.triggers;
   requires io.stillpoint.listener;
   requires io.stillpoint.plugins;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires java.management;
   requires jdk.net;

@@ -7,15 +7,12 @@ module io.stillpoint.support {
   requires static org.apache.felix.framework;
   requires static org.jspecify;
 
-  exports io.stillpoint.support.audit;
   exports io.stillpoint.support.concurrent;
   exports io.stillpoint.support.config;
   exports io.stillpoint.support.coordination;
   exports io.stillpoint.support.drop;
   exports io.stillpoint.support.hook;
   exports io.stillpoint.support.lifecycle;
-  exports io.stillpoint.support.metadata;
-  exports io.stillpoint.support.net;
   exports io.stillpoint.support.segment;
   exports io.stillpoint.support.snapshot;
   exports io.stillpoint.support.tls;

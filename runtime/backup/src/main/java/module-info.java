@@ -9,6 +9,7 @@ module io.stillpoint.backup {
   requires de.siegmar.fastcsv;
   requires io.stillpoint.format;
   requires io.stillpoint.protocol;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   // Aircompressor uses sun.misc.Unsafe, but has no descriptor that says so.
   requires jdk.unsupported;

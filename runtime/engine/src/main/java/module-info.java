@@ -7,6 +7,7 @@ module io.stillpoint.engine {
   requires io.github.bucket4j.core;
   requires io.stillpoint.format;
   requires io.stillpoint.protocol;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires org.apache.felix.healthcheck.api;
   requires org.slf4j;

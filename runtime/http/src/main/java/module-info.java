@@ -3,6 +3,7 @@
 module io.stillpoint.http {
   requires io.stillpoint.engine;
   requires io.stillpoint.listener;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires org.slf4j;
   requires static org.apache.felix.framework;

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.stillpoint.plugins {
   requires io.stillpoint.engine;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires java.xml;
   requires org.slf4j;

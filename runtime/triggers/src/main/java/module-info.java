@@ -4,6 +4,7 @@ module io.stillpoint.triggers {
   requires transitive io.stillpoint.engine;
   requires io.stillpoint.format;
   requires io.stillpoint.protocol;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires java.net.http;
   requires org.apache.felix.healthcheck.api;

@@ -5,6 +5,7 @@ open module io.stillpoint.tck {
   requires transitive org.junit.jupiter.api;
   requires com.fasterxml.jackson.databind;
   requires io.stillpoint.format;
+  requires io.stillpoint.server;
   requires io.stillpoint.support;
   requires java.management;
   requires org.apache.felix.configadmin;

@@ -1,8 +1,8 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.support.audit.Actor;
-import io.stillpoint.support.audit.AuditEvent;
-import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
+import io.stillpoint.server.audit.AuditEvent.Result;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;

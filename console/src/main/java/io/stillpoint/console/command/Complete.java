@@ -12,7 +12,7 @@ import io.stillpoint.engine.admin.Snapshots;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.plugins.BackendBundles;
-import io.stillpoint.support.config.Suggestions;
+import io.stillpoint.server.config.Suggestions;
 import io.stillpoint.triggers.admin.Triggers;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.stillpoint.console.command;
 
-import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.server.audit.AuditEvent.Result;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.CommandSessionListener;
 import org.osgi.service.component.annotations.Component;

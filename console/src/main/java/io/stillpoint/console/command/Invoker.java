@@ -1,7 +1,7 @@
 package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.Permission;
-import io.stillpoint.support.audit.Actor;
+import io.stillpoint.server.audit.Actor;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.stillpoint.console.command;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Permission;
-import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.server.audit.AuditEvent;
+import io.stillpoint.server.config.Suggestions;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Lookups;
-import io.stillpoint.support.config.Suggestions;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.apache.felix.hc.api.Result.Status.WARN;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
-import io.stillpoint.support.net.ListenerStatus;
+import io.stillpoint.server.net.ListenerStatus;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

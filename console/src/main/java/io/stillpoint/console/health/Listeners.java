@@ -1,6 +1,6 @@
 package io.stillpoint.console.health;
 
-import io.stillpoint.support.net.ListenerStatus;
+import io.stillpoint.server.net.ListenerStatus;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;

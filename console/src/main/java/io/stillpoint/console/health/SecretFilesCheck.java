@@ -4,7 +4,7 @@ import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
 import io.stillpoint.console.output.Formats;
-import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFile;
 import io.stillpoint.support.config.SecretReference;
 import java.io.File;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.stillpoint.console.web;
 
 import io.stillpoint.console.command.Invoker;
 import io.stillpoint.engine.admin.Permission;
-import io.stillpoint.support.audit.Actor;
-import io.stillpoint.support.net.HostNames;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.net.HostNames;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.stillpoint.console.web;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.server.config.ConfigurationTracker;
+import io.stillpoint.server.config.Development;
+import io.stillpoint.server.net.ListenerStatus;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.Development;
-import io.stillpoint.support.net.ListenerStatus;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Dictionary;
@@ -45,7 +45,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   private final Function<AdminSettings, Router> routers;
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final ServiceRegistration<HealthCheck> registration;
-  private final ConfigurationStatus status;
+  private final ConfigurationTracker status;
   private volatile @Nullable AdminServer server;
 
   /** Why the latest configuration was rejected, or empty. */
@@ -66,7 +66,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
     routers =
         settings ->
             new Router(monitoring, statusApi, actions, remote, settings, sessions, dataFolder);
-    status = new ConfigurationStatus(context, AdminSettings.PID);
+    status = new ConfigurationTracker(context, AdminSettings.PID);
     configure(configuration);
     HealthCheck check = this::checkHealth;
     registration = context.registerService(HealthCheck.class, check, serviceProperties());
@@ -97,7 +97,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       if (running == null || !AdminSettings.SCHEMA.read(configuration).isEmpty()) {
         restart(requested);
       } else if (!requested.equals(running.settings())) {
-        throw new IllegalArgumentException(ConfigurationStatus.LISTENER_FILE_EMPTY);
+        throw new IllegalArgumentException(ConfigurationTracker.LISTENER_FILE_EMPTY);
       }
       problem = "";
       status.accepted(unknown);

@@ -8,11 +8,11 @@ import static io.stillpoint.support.config.SettingTypes.pemPath;
 import static io.stillpoint.support.config.SettingTypes.secret;
 import static io.stillpoint.support.config.SettingTypes.text;
 
+import io.stillpoint.server.tls.ReloadingTls;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
-import io.stillpoint.support.tls.ReloadingTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

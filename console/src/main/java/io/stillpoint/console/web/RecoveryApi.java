@@ -10,7 +10,7 @@ import io.stillpoint.console.command.Shell;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Progress;
-import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.server.audit.AuditEvent.Result;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.stillpoint.console.swap.BatchLimitWarning;
 import io.stillpoint.engine.admin.Backends;
 import io.stillpoint.engine.admin.SwapPlan;
 import io.stillpoint.engine.admin.Swaps;
-import io.stillpoint.support.audit.Actor;
+import io.stillpoint.server.audit.Actor;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.engine.admin.Operators;
-import io.stillpoint.support.audit.Actor;
+import io.stillpoint.server.audit.Actor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -33,7 +33,9 @@ class ArchiveIT {
         }
       }
     }
-    assertTrue(jars.remove("backend-support.jar"), "nested jars are found");
+    assertTrue(
+        jars.removeAll(Set.of("backend-support.jar", "server-support.jar")),
+        "nested jars are found");
     jars.removeIf(jar -> jar.startsWith("stillpoint-"));
     Pattern.compile("`([\\w.*-]+)`")
         .matcher(Files.readString(NOTICES))

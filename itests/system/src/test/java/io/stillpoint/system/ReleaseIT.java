@@ -96,7 +96,8 @@ class ReleaseIT {
 
   @Test
   void publishesSourcesJavadocAndStandalonePoms() throws Exception {
-    for (String library : List.of("api", "backend-support", "format", "junit", "tck")) {
+    for (String library :
+        List.of("api", "backend-support", "format", "junit", "server-support", "tck")) {
       artifact(library, "-sources.jar");
       artifact(library, "-javadoc.jar");
     }

@@ -63,7 +63,7 @@ class ShippedHooksIT {
           "io.stillpoint.mongodb.database.StepListener",
           "io.stillpoint.postgres.snapshot.StepListener",
           "io.stillpoint.sqlite.snapshot.StepListener",
-          "io.stillpoint.support.hook.StepListener",
+          "io.stillpoint.server.hook.StepListener",
           "io.stillpoint.support.hook.TestHook",
           "io.stillpoint.support.snapshot.SnapshotListener");
 
@@ -139,12 +139,13 @@ class ShippedHooksIT {
   }
 
   /**
-   * Returns the subtypes of {@link TestHook} in a bundle and in its copy of the support library.
+   * Returns the subtypes of {@link TestHook} in a bundle and in its copies of the support
+   * libraries.
    */
   private List<JavaClass> hooksIn(JarFile bundle) throws IOException {
     List<Location> locations = new ArrayList<>(List.of(Location.of(bundle)));
-    JarEntry support = bundle.getJarEntry("OSGI-INF/lib/backend-support.jar");
-    if (support != null) {
+    for (JarEntry support :
+        bundle.stream().filter(entry -> entry.getName().endsWith("-support.jar")).toList()) {
       Path copy = Files.createTempFile(folder, "support", ".jar");
       Files.write(copy, bundle.getInputStream(support).readAllBytes());
       try (JarFile file = new JarFile(copy.toFile())) {

@@ -9,7 +9,7 @@ import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.format.table.TableDefinition;
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

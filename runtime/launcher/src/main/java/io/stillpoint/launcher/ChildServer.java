@@ -6,7 +6,7 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.framework.SeedClient;
 import io.stillpoint.launcher.framework.StartupProgress;
-import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.server.config.ServerKeys;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

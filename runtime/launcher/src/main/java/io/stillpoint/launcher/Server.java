@@ -11,7 +11,7 @@ import io.stillpoint.launcher.framework.ServerFramework;
 import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
-import io.stillpoint.support.config.Development;
+import io.stillpoint.server.config.Development;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

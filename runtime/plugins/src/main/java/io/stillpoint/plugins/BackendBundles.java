@@ -1,7 +1,7 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
-import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFile;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.net.URI;

@@ -10,7 +10,7 @@ import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
-import io.stillpoint.support.net.HostNames;
+import io.stillpoint.server.net.HostNames;
 import io.stillpoint.triggers.admin.Triggers.Definition;
 import io.stillpoint.triggers.admin.Triggers.Start;
 import java.io.IOException;

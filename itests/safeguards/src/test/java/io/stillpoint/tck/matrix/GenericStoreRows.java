@@ -61,7 +61,7 @@ final class GenericStoreRows {
   }
 
   private static String file(String className) {
-    return "support/metadata/" + className + ".java";
+    return "metadata/" + className + ".java";
   }
 
   static List<Mutant> mutants() {

@@ -5,7 +5,7 @@ import java.util.List;
 /** Mutants that break one safeguard of the generic metadata store each. */
 final class GenericStoreMutants {
   private static final String TEST = "io.stillpoint.sqlite.coordination.GenericStoreTest#";
-  private static final String TABLE = "support/metadata/MetadataTable.java";
+  private static final String TABLE = "metadata/MetadataTable.java";
 
   private GenericStoreMutants() {}
 
@@ -25,34 +25,31 @@ final class GenericStoreMutants {
                 "generic store: anchor not checked",
                 TEST + "neverTakesEmptiedTableForEmptyStore",
                 "COORD-12/lost")
-            .edit(
-                "support/metadata/View.java",
-                "fetch(List.of(Key.ANCHOR), deadline).isEmpty()",
-                "false"),
+            .edit("metadata/View.java", "fetch(List.of(Key.ANCHOR), deadline).isEmpty()", "false"),
         Mutant.of(
                 "generic store: entries that are only read are not checked",
                 TEST + "neverReusesRevisionOfRowThatCameAndWentDuringCreate",
                 "COORD-1/floor")
             .edit(
-                "support/metadata/Transaction.java",
+                "metadata/Transaction.java",
                 "Stream.concat(writes.keySet().stream(), reads.keySet().stream())",
                 "writes.keySet().stream()"),
         Mutant.of(
                 "generic store: token's epoch ignored",
                 TEST + "fencesCommitThatWasPlannedInEarlierEpoch",
                 "COORD-7/in-flight")
-            .edit("support/metadata/StoredJob.java", "it.epoch() == epoch", "true"),
+            .edit("metadata/StoredJob.java", "it.epoch() == epoch", "true"),
         Mutant.of(
                 "generic store: mark not read",
                 TEST + "noticesRestoreAlthoughAnotherServerSeemsPresent",
                 "COORD-7/rolled-back")
-            .edit("support/metadata/Membership.java", "Math.max(highest, readMark())", "highest"),
+            .edit("metadata/Membership.java", "Math.max(highest, readMark())", "highest"),
         Mutant.of(
                 "generic store: export does not fence",
                 TEST + "keepsPausedServerFromStoreThatIsBeingMoved",
                 "COORD-11/paused")
             .edit(
-                "support/metadata/GenericTransfer.java",
+                "metadata/GenericTransfer.java",
                 ".map(view -> view.alter(view.header(), deadline))",
                 ""));
   }

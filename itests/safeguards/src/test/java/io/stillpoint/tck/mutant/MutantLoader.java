@@ -33,11 +33,19 @@ public final class MutantLoader extends URLClassLoader {
         : null;
   }
 
-  /** The support library is reloaded only if it is mutated, so that its classes see the change. */
+  /**
+   * The support libraries are reloaded only if one is mutated, so that their classes see the
+   * change.
+   */
   private boolean isReloaded(String name) {
     return module.contains(name)
-        || (name.startsWith("io.stillpoint.support.")
-            && Files.exists(classes.resolve("io/stillpoint/support")));
+        || (name.startsWith("io.stillpoint.support.") && isMutated("support"))
+        || (name.startsWith("io.stillpoint.server.")
+            && (isMutated("support") || isMutated("server")));
+  }
+
+  private boolean isMutated(String library) {
+    return Files.exists(classes.resolve("io/stillpoint/" + library));
   }
 
   @Override

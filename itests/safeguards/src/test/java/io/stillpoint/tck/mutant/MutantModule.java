@@ -37,6 +37,7 @@ public enum MutantModule {
         switch (parts[0]) {
           case "api" -> "api-bundle" + MAIN + file;
           case "support" -> "runtime/backend-support" + MAIN + file;
+          case "metadata" -> "runtime/server-support" + MAIN + "server/" + file;
           case "backup", "migration", "triggers" -> "runtime/" + parts[0] + MAIN + file;
           case "hooks" -> folder + "/src/test/java/" + tckPackage().replace('.', '/') + parts[1];
           default -> folder + MAIN + name + "/" + file;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.server.config.ConfigurationFolders;
 import io.stillpoint.support.concurrent.Wait;
-import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.DurableFiles;
 import io.stillpoint.system.dynamics.BundleJar;
 import io.stillpoint.system.dynamics.DefectiveComponent;

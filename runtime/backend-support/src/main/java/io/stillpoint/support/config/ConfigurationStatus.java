@@ -1,8 +1,6 @@
 package io.stillpoint.support.config;
 
-import io.stillpoint.support.audit.AuditEvent.Result;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -12,9 +10,6 @@ import org.osgi.framework.ServiceRegistration;
  * Publishes what is wrong with one component's configuration, for the {@code configuration} health
  * check (OPS-5). It uses service properties only, because each bundle has its own copy of this
  * class. Problems are sentences that name the key, and must not contain secrets. Thread-safe.
- *
- * <p>The first configuration that a component accepts or rejects is the one it starts with. Each
- * later one is a change, whose result also goes to the audit trail.
  */
 public final class ConfigurationStatus implements AutoCloseable {
   /** String: the PID of the configuration. */
@@ -41,17 +36,8 @@ public final class ConfigurationStatus implements AutoCloseable {
    */
   public static final String TRIAL_FILTER = "(service.pid=*" + TRIAL_MARK + "*)";
 
-  /**
-   * The problem of a listener whose file has lost all its settings. An editor may truncate a file
-   * before it saves it, which must not switch off TLS or sign-in.
-   */
-  public static final String LISTENER_FILE_EMPTY =
-      "The file is empty or was deleted. To return to the defaults, write only host=127.0.0.1.";
-
   private final @Nullable BundleContext context;
   private final String pid;
-  private boolean usable;
-  private boolean started;
   private @Nullable ServiceRegistration<?> registration;
 
   /** Creates a status without a problem. With a null context, it publishes nothing. */
@@ -61,52 +47,12 @@ public final class ConfigurationStatus implements AutoCloseable {
   }
 
   /**
-   * Rejects a change with unknown keys. The first configuration may have them, so that an upgrade
-   * or a downgrade does not prevent the start.
+   * Publishes a problem in place of the previous one.
    *
-   * @param unknownKeys the result of {@link SettingValues#unknownKeys}
-   * @throws IllegalArgumentException if there are any, and a configuration was accepted before
+   * @param usable whether the component has valid settings to run on nevertheless
    */
-  public synchronized void requireKnown(Optional<String> unknownKeys) {
-    if (usable && unknownKeys.isPresent()) {
-      throw new IllegalArgumentException(unknownKeys.get());
-    }
-  }
-
-  /** Records that the configuration is in effect, apart from any keys that a warning names. */
-  public synchronized void accepted(Optional<String> ignoredKeys) {
-    usable = true;
+  public synchronized void publish(String problem, boolean usable) {
     close();
-    ignoredKeys.ifPresent(this::publish);
-    auditIfChange(Result.DONE, ignoredKeys.orElse(""));
-  }
-
-  /** Records that the configuration is not in effect. */
-  public synchronized void rejected(String problem) {
-    close();
-    publish(usable ? withPreviousSettings(problem) : problem);
-    auditIfChange(Result.FAILED, problem);
-  }
-
-  /** Records what the component must wait for before it can use its first configuration. */
-  public synchronized void postponed(String reason) {
-    close();
-    publish(reason);
-  }
-
-  private void auditIfChange(Result result, String detail) {
-    if (started) {
-      ConfigurationAudit.record("etc/" + pid + ".cfg", result, detail);
-    }
-    started = true;
-  }
-
-  /** Adds to a problem that the running settings were kept. */
-  public static String withPreviousSettings(String problem) {
-    return problem + (problem.endsWith(".") ? "" : ".") + " The previous settings stay in effect.";
-  }
-
-  private void publish(String problem) {
     if (context != null) {
       Map<String, Object> properties = Map.of(PID, pid, PROBLEM, problem, USABLE, usable);
       registration =

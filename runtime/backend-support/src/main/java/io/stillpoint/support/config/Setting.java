@@ -78,7 +78,7 @@ public final class Setting<T> {
   }
 
   /** Returns whether a file's key is this one, or is in this family. */
-  boolean covers(String fileKey) {
+  public boolean covers(String fileKey) {
     return family == null ? key.equals(fileKey) : family.nameIn(fileKey).isPresent();
   }
 

@@ -1,2 +1,2 @@
-/** Reads the files in {@code etc/}, and declares, parses and documents their settings. */
+/** Declares, parses and documents settings. */
 package io.stillpoint.support.config;

@@ -108,14 +108,16 @@ public final class InstanceRegistration implements AutoCloseable {
       if (!trial) {
         values.unknownKeys().ifPresent(warning -> LOG.warn("Instance '{}': {}", name, warning));
       }
-      configurationStatus.accepted(values.unknownKeys());
+      values
+          .unknownKeys()
+          .ifPresent(warning -> configurationStatus.publish(warning, /* usable= */ true));
       return started;
     } catch (IllegalArgumentException e) {
       String reason = "Invalid configuration: " + e.getMessage() + ".";
       if (!trial) {
         LOG.error("Instance '{}': {}", name, reason);
       }
-      configurationStatus.rejected(e.getMessage() + ".");
+      configurationStatus.publish(e.getMessage() + ".", /* usable= */ false);
       listener.changed(InstanceStatus.FAILED, reason);
       return new MisconfiguredInstance("Instance '" + name + "': " + reason);
     }

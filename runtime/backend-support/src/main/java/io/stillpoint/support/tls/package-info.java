@@ -1,2 +1,2 @@
-/** Server-side TLS from PEM files. */
+/** The certificates that a TLS client trusts. */
 package io.stillpoint.support.tls;

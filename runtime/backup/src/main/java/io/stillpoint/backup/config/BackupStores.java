@@ -8,7 +8,7 @@ import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.backup.store.S3Connector;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.protocol.error.Throwables;
-import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.server.config.ConfigurationTracker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class BackupStores {
 
   private final Path dataFolder;
   private final S3Connector s3;
-  private final ConfigurationStatus status;
+  private final ConfigurationTracker status;
   private volatile @Nullable BackupSettings settings;
   private volatile String problem = "";
 
@@ -53,7 +53,7 @@ public final class BackupStores {
       Map<String, ?> configuration,
       S3Connector s3,
       @Nullable BundleContext context) {
-    status = new ConfigurationStatus(context, BackupSettings.PID);
+    status = new ConfigurationTracker(context, BackupSettings.PID);
     this.dataFolder = dataFolder;
     this.s3 = s3;
     configure(configuration);

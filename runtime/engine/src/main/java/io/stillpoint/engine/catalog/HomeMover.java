@@ -12,7 +12,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.MoveMarker.State;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.support.metadata.GenericStore;
+import io.stillpoint.server.metadata.GenericStore;
 import java.util.Optional;
 
 /**

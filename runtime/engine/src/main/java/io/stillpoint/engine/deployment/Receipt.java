@@ -2,7 +2,7 @@ package io.stillpoint.engine.deployment;
 
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.codec.UnreadableRecordException;
-import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.server.audit.AuditEvent;
 import java.util.Optional;
 
 /**

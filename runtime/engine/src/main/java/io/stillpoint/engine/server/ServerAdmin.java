@@ -23,7 +23,7 @@ import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

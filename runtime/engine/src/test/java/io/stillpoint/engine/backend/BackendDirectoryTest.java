@@ -14,7 +14,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.metadata.GenericStore;
+import io.stillpoint.server.metadata.GenericStore;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,8 +6,8 @@ import io.stillpoint.http.Endpoint;
 import io.stillpoint.http.config.Settings;
 import io.stillpoint.http.server.BindException;
 import io.stillpoint.http.server.HttpServer;
-import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.Development;
+import io.stillpoint.server.config.ConfigurationTracker;
+import io.stillpoint.server.config.Development;
 import java.net.URI;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ public final class HttpComponent {
 
   private final BundleContext context;
   private final ServiceRegistration<Endpoint> registration;
-  private final ConfigurationStatus status;
+  private final ConfigurationTracker status;
   private volatile @Nullable HttpServer server;
 
   /** The error from the latest configuration attempt, or null if it succeeded. */
@@ -71,7 +71,7 @@ public final class HttpComponent {
   public HttpComponent(BundleContext context, Map<String, Object> configuration) {
     this.context = context;
     awaitingSeed = context.getProperty(Development.SEED) != null;
-    status = new ConfigurationStatus(context, Settings.PID);
+    status = new ConfigurationTracker(context, Settings.PID);
     configure(configuration);
     registration =
         context.registerService(Endpoint.class, new RunningEndpoint(), serviceProperties());
@@ -145,7 +145,7 @@ public final class HttpComponent {
       Settings requested = Settings.of(configuration, context::getProperty);
       if (running != null && Settings.SCHEMA.read(configuration).isEmpty()) {
         if (!requested.equals(running.settings())) {
-          throw new IllegalArgumentException(ConfigurationStatus.LISTENER_FILE_EMPTY);
+          throw new IllegalArgumentException(ConfigurationTracker.LISTENER_FILE_EMPTY);
         }
         return;
       }

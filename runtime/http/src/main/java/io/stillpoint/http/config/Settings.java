@@ -6,7 +6,7 @@ import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.pemPath;
 
 import io.netty.util.NetUtil;
-import io.stillpoint.support.config.Development;
+import io.stillpoint.server.config.Development;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingValues;

@@ -12,7 +12,7 @@ import io.stillpoint.engine.request.Response;
 import io.stillpoint.http.config.Limits;
 import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.listener.Client;
-import io.stillpoint.support.net.Evictions;
+import io.stillpoint.server.net.Evictions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

@@ -9,7 +9,7 @@ import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.listener.Admission;
 import io.stillpoint.listener.RequestDecoder;
-import io.stillpoint.support.tls.ReloadingTls;
+import io.stillpoint.server.tls.ReloadingTls;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 

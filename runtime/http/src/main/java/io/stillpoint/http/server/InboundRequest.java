@@ -16,8 +16,8 @@ import io.stillpoint.http.protocol.DirectResponse;
 import io.stillpoint.http.protocol.MediaType;
 import io.stillpoint.http.protocol.RequestHead;
 import io.stillpoint.listener.Client;
-import io.stillpoint.support.audit.Actor;
-import io.stillpoint.support.audit.AuditEvent;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.stillpoint.http.server;
 
-import io.stillpoint.support.net.Evictions;
+import io.stillpoint.server.net.Evictions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

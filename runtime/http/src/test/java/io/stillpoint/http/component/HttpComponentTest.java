@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.http.Endpoint;
-import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.server.config.ConfigurationTracker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -151,7 +151,8 @@ class HttpComponentTest {
     URI before = address();
     component.modified(Map.of());
     assertEquals(
-        ConfigurationStatus.LISTENER_FILE_EMPTY, property("stillpoint.http.configuration.refused"));
+        ConfigurationTracker.LISTENER_FILE_EMPTY,
+        property("stillpoint.http.configuration.refused"));
     component.modified(Map.of("prot", 8001));
     assertEquals(before, address());
     String refusal = (String) property("stillpoint.http.configuration.refused");

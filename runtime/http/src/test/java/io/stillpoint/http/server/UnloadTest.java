@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stillpoint.engine.request.RequestHandler;
-import io.stillpoint.support.net.HostNames;
+import io.stillpoint.server.net.HostNames;
+import io.stillpoint.support.concurrent.Failures;
 import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.URL;
@@ -49,6 +50,7 @@ class UnloadTest {
   private static URL[] bundleClassPath() {
     return new URL[] {
       HttpServer.class.getProtectionDomain().getCodeSource().getLocation(),
+      Failures.class.getProtectionDomain().getCodeSource().getLocation(),
       HostNames.class.getProtectionDomain().getCodeSource().getLocation()
     };
   }

@@ -2,10 +2,10 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFolders;
+import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.config.ConfigurationFile;
-import io.stillpoint.support.config.ConfigurationFolders;
-import io.stillpoint.support.config.ServerKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

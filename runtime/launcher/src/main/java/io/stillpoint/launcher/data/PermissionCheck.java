@@ -2,7 +2,7 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
-import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

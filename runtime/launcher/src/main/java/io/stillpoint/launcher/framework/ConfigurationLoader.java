@@ -2,9 +2,9 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFolders;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.config.ConfigurationFile;
-import io.stillpoint.support.config.ConfigurationFolders;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.server.config.Development;
 import io.stillpoint.support.concurrent.Failures;
-import io.stillpoint.support.config.Development;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.stillpoint.launcher.shell;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
-import io.stillpoint.support.net.HostNames;
+import io.stillpoint.server.net.HostNames;
 import io.stillpoint.support.tls.TrustedRoots;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.support.audit.Actor;
-import io.stillpoint.support.audit.AuditEvent;
-import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
+import io.stillpoint.server.audit.AuditEvent.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

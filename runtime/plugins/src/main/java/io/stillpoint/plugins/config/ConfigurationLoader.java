@@ -2,9 +2,9 @@ package io.stillpoint.plugins.config;
 
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.plugins.config.Configurations.Running;
-import io.stillpoint.support.audit.AuditEvent.Result;
-import io.stillpoint.support.config.ConfigurationAudit;
-import io.stillpoint.support.config.ConfigurationFile;
+import io.stillpoint.server.audit.AuditEvent.Result;
+import io.stillpoint.server.config.ConfigurationAudit;
+import io.stillpoint.server.config.ConfigurationFile;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -7,16 +7,17 @@ import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.ConfigurationFiles;
 import io.stillpoint.plugins.config.Configurations.Running;
-import io.stillpoint.support.audit.AuditEvent.Result;
+import io.stillpoint.server.audit.AuditEvent.Result;
+import io.stillpoint.server.config.ConfigurationAudit;
+import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFolders;
+import io.stillpoint.server.config.ConfigurationTracker;
+import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.concurrent.Lookups;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.concurrent.Wait;
-import io.stillpoint.support.config.ConfigurationAudit;
-import io.stillpoint.support.config.ConfigurationFile;
-import io.stillpoint.support.config.ConfigurationFolders;
 import io.stillpoint.support.config.ConfigurationStatus;
 import io.stillpoint.support.config.SecretReference;
-import io.stillpoint.support.config.ServerKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Polls {@code etc/}, and applies each difference from the running configuration that is safe. It
  * reconsiders the others at every poll. Components with a single configuration validate their own
- * values, and report through {@link ConfigurationStatus}.
+ * values, and report through {@link ConfigurationTracker}.
  */
 @Component(
     service = {ConfigurationFiles.class, ConfigurationWatcher.class},
@@ -277,7 +278,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
         refusal = apply(running, file);
       }
       refusal
-          .map(text -> running == null ? text : ConfigurationStatus.withPreviousSettings(text))
+          .map(text -> running == null ? text : ConfigurationTracker.withPreviousSettings(text))
           .or(() -> misnamed(file))
           .or(() -> undefinedInstance(file, Map.of()))
           .ifPresent(problem -> problems.put(file.toString(), problem));

@@ -2,9 +2,9 @@ package io.stillpoint.plugins.jar;
 
 import io.stillpoint.plugins.PluginSummary.Signer;
 import io.stillpoint.plugins.TrustMode;
-import io.stillpoint.support.config.ConfigurationFile;
-import io.stillpoint.support.config.ServerKeys;
-import io.stillpoint.support.config.ServerKeys.Trust;
+import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ServerKeys;
+import io.stillpoint.server.config.ServerKeys.Trust;
 import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

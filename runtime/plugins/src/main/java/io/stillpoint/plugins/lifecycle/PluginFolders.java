@@ -2,8 +2,8 @@ package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.PluginJar;
-import io.stillpoint.support.config.ConfigurationFile;
-import io.stillpoint.support.config.ConfigurationFolders;
+import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationFolders;
 import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;

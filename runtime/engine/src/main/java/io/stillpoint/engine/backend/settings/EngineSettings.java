@@ -8,8 +8,8 @@ import static io.stillpoint.support.config.SettingTypes.millis;
 import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
 import static io.stillpoint.support.config.SettingTypes.secret;
 
+import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.SecretReference;
-import io.stillpoint.support.config.ServerKeys;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;

@@ -1,9 +1,9 @@
 package io.stillpoint.engine.backend.settings;
 
 import io.stillpoint.protocol.error.Throwables;
-import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.Development;
-import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.server.config.ConfigurationTracker;
+import io.stillpoint.server.config.Development;
+import io.stillpoint.server.config.ServerKeys;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,7 @@ public final class SettingsSource {
   /** The values that the launcher's options put in place of the file's. */
   private final Map<String, Object> overrides = new HashMap<>();
 
-  private final ConfigurationStatus status;
+  private final ConfigurationTracker status;
   private volatile EngineSettings current = EngineSettings.DEFAULT;
 
   /** The last valid configuration. Guarded by this. */
@@ -43,19 +43,19 @@ public final class SettingsSource {
     if (Development.isEnabled(context::getProperty)) {
       overrides.put(EngineSettings.ENCRYPTED_AT_REST.key(), true);
     }
-    status = new ConfigurationStatus(context, ServerKeys.PID);
+    status = new ConfigurationTracker(context, ServerKeys.PID);
     configure(configuration);
   }
 
   /** Creates a source from a configuration, for use without OSGi. */
   public SettingsSource(Map<String, ?> configuration) {
-    status = new ConfigurationStatus(null, ServerKeys.PID);
+    status = new ConfigurationTracker(null, ServerKeys.PID);
     configure(configuration);
   }
 
   /** Creates a source with fixed settings, for use without OSGi. */
   public SettingsSource(EngineSettings settings) {
-    status = new ConfigurationStatus(null, ServerKeys.PID);
+    status = new ConfigurationTracker(null, ServerKeys.PID);
     current = Objects.requireNonNull(settings, "settings");
   }
 

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.backend.settings;
 
 import io.stillpoint.engine.admin.SharedSettings;
-import io.stillpoint.support.config.ServerKeys;
+import io.stillpoint.server.config.ServerKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

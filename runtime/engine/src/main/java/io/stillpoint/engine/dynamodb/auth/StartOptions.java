@@ -4,7 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
-import io.stillpoint.support.config.SuppliedKey;
+import io.stillpoint.server.config.SuppliedKey;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

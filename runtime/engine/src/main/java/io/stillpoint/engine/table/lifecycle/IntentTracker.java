@@ -9,7 +9,7 @@ import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

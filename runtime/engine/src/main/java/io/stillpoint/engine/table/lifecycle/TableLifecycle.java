@@ -18,7 +18,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableChange;
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

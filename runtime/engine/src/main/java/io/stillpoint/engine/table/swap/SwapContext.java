@@ -14,7 +14,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableSwap;
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.table.lifecycle;
 
-import io.stillpoint.support.hook.StepListener;
+import io.stillpoint.server.hook.StepListener;
 import java.util.function.Consumer;
 
 /** Adapts lambdas to test hooks, which are deliberately not functional interfaces. */

@@ -1,2 +1,0 @@
-/** Checks that the DynamoDB endpoint and the admin listener share. */
-package io.stillpoint.support.net;

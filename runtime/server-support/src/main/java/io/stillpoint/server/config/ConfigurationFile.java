@@ -1,0 +1,178 @@
+package io.stillpoint.server.config;
+
+import io.stillpoint.support.config.InstanceKeys;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The contents of a file in {@code etc/}. This is the only reader of such files. It accepts the
+ * names and formats of Felix File Install, which OSGi users know. Immutable.
+ *
+ * @param name the file name: {@code PID.cfg}, or {@code FACTORY_PID-LABEL.cfg}
+ * @param values the settings, without surrounding whitespace. They may contain secrets.
+ */
+public record ConfigurationFile(String name, Map<String, String> values) {
+  /**
+   * The property of a configuration that holds the URI of its file. It has File Install's name,
+   * which existing backends know to ignore.
+   */
+  public static final String URI_PROPERTY = "felix.fileinstall.filename";
+
+  /** The location in Config Admin that lets any bundle receive a configuration. */
+  public static final String ANY_BUNDLE = "?";
+
+  /** Ends the name of a shared instance's file, which is not in {@code etc/}. */
+  static final String SHARED_INSTANCE = ".shared.cfg";
+
+  /** Matches an innermost {@code ${name}}, {@code ${name:-default}} or {@code ${name:+other}}. */
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{}]*?)(?::([-+])([^{}]*))?}");
+
+  /** Matches a value of File Install's typed format, such as {@code "main"} or {@code I"10"}. */
+  private static final Pattern TYPED = Pattern.compile("[A-Za-z]?\"(.*)\"");
+
+  /** Matches an array of that format, such as {@code ["a", "b"]}. */
+  private static final Pattern TYPED_ARRAY = Pattern.compile("[A-Za-z]?\\[\\s*\"(.*)\"[\\s,]*]");
+
+  private static final int MAX_SUBSTITUTIONS = 100;
+
+  public ConfigurationFile {
+    values = Map.copyOf(values);
+  }
+
+  /** Returns the configuration files of a folder, sorted. Hidden files are left out. */
+  public static List<Path> list(Path etc) throws IOException {
+    List<Path> files = new ArrayList<>();
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(etc, "[!.]*.{cfg,config}")) {
+      found.forEach(files::add);
+    }
+    Collections.sort(files);
+    return files;
+  }
+
+  /**
+   * Reads a file in ISO 8859-1, and substitutes its variables.
+   *
+   * @param properties returns a framework property, or null if it is unset
+   * @throws IOException if the file is missing, unreadable or malformed, or needs an environment
+   *     variable that is not set
+   */
+  public static ConfigurationFile read(Path file, UnaryOperator<String> properties)
+      throws IOException {
+    Properties raw = new Properties();
+    try (InputStream bytes = Files.newInputStream(file)) {
+      raw.load(bytes);
+      Map<String, String> values = new HashMap<>();
+      raw.forEach((key, value) -> values.put(key.toString(), value.toString().strip()));
+      if (values.values().stream().allMatch(ConfigurationFile::isTyped)) {
+        values.replaceAll((key, value) -> untyped(value));
+      }
+      Map<String, String> unsubstituted = Map.copyOf(values);
+      UnaryOperator<String> lookup =
+          name ->
+              name.startsWith("env:")
+                  ? System.getenv(name.substring("env:".length()))
+                  : unsubstituted.getOrDefault(name, properties.apply(name));
+      values.replaceAll((key, value) -> substitute(key, value, lookup));
+      return new ConfigurationFile(file.getFileName().toString(), values);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static boolean isTyped(String value) {
+    return TYPED.matcher(value).matches() || TYPED_ARRAY.matcher(value).matches();
+  }
+
+  /** Converts a typed value to plain text, in which commas separate the elements of an array. */
+  private static String untyped(String value) {
+    Matcher array = TYPED_ARRAY.matcher(value);
+    String text =
+        array.matches()
+            ? array.group(1).replaceAll("\"\\s*,\\s*\"", ",")
+            : TYPED.matcher(value).replaceFirst("$1");
+    return text.replaceAll("\\\\(.)", "$1");
+  }
+
+  private static String substitute(String key, String value, UnaryOperator<String> lookup) {
+    String text = value;
+    for (int i = 0; i < MAX_SUBSTITUTIONS; i++) {
+      Matcher variable = VARIABLE.matcher(text);
+      if (!variable.find()) {
+        return text.strip();
+      }
+      String name = variable.group(1);
+      String defined = name.isEmpty() ? "" : lookup.apply(name);
+      if (defined == null && name.startsWith("env:") && variable.group(2) == null) {
+        // An empty value would select the default, such as no TLS or another backup store.
+        throw new IllegalArgumentException(
+            "%s uses ${%s}, which is not set. If it is optional, write ${%<s:-}."
+                .formatted(key, name));
+      }
+      String found = Objects.toString(defined, "");
+      boolean useOperand = (found.isEmpty() ? "-" : "+").equals(variable.group(2));
+      text =
+          variable.replaceFirst(Matcher.quoteReplacement(useOperand ? variable.group(3) : found));
+    }
+    throw new IllegalArgumentException("The value of " + key + " refers to itself.");
+  }
+
+  /** Returns the PID, which is a factory PID if the file has a label. */
+  public String pid() {
+    return name.substring(0, hasLabel() ? name.indexOf('-') : name.lastIndexOf('.'));
+  }
+
+  /** Returns whether the file is one of several for its PID, as that of an instance is. */
+  public boolean hasLabel() {
+    return hasLabel(name);
+  }
+
+  /** Like {@link #hasLabel()}, for a file that has not been read. */
+  public static boolean hasLabel(Path file) {
+    return hasLabel(file.getFileName().toString());
+  }
+
+  private static boolean hasLabel(String name) {
+    return name.indexOf('-') > 0;
+  }
+
+  /** Returns the part of the name after the first hyphen, or an empty string. */
+  public String label() {
+    return hasLabel() ? name.substring(name.indexOf('-') + 1, name.lastIndexOf('.')) : "";
+  }
+
+  /** Returns what Config Admin is to hold for this file: the values and {@link #URI_PROPERTY}. */
+  public Map<String, Object> properties(Path etc) {
+    Map<String, Object> properties = new HashMap<>(values);
+    Path file = name.endsWith(SHARED_INSTANCE) ? etc.resolveSibling(toString()) : etc.resolve(name);
+    properties.put(URI_PROPERTY, file.toFile().toURI().toString());
+    return properties;
+  }
+
+  /** Returns the name of the instance that the file defines, or an empty string. */
+  public String instance() {
+    return values.getOrDefault(InstanceKeys.INSTANCE.key(), "");
+  }
+
+  /** Omits the values. */
+  @Override
+  public String toString() {
+    return folder() + "/" + name;
+  }
+
+  private String folder() {
+    return name.endsWith(SHARED_INSTANCE) ? ConfigurationFolders.SHARED : "etc";
+  }
+}

@@ -1,0 +1,2 @@
+/** Reads the files in {@code etc/}, and declares the settings of the server itself. */
+package io.stillpoint.server.config;

@@ -1,0 +1,2 @@
+/** Server-side TLS from PEM files. */
+package io.stillpoint.server.tls;

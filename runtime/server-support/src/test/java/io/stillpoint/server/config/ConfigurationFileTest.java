@@ -1,0 +1,46 @@
+package io.stillpoint.server.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("OPS-5")
+class ConfigurationFileTest {
+  @TempDir Path etc;
+
+  private ConfigurationFile read(String name, String text) throws IOException {
+    return ConfigurationFile.read(
+        Files.writeString(etc.resolve(name), text), Map.of("data", "/srv")::get);
+  }
+
+  @Test
+  void substitutesVariablesAndSplitsTheName() throws IOException {
+    ConfigurationFile file =
+        read("a.b-c-d.e.cfg", "instance=${env:NOT_SET:-one} \npath=${data}/${instance}.db");
+    assertEquals(Map.of("instance", "one", "path", "/srv/one.db"), file.values());
+    assertEquals("a.b", file.pid());
+    assertEquals("c-d.e", file.label());
+  }
+
+  @Test
+  void refusesAnUnsetEnvironmentVariableUnlessItIsOptional() throws IOException {
+    assertEquals(
+        "store uses ${env:NOT_SET}, which is not set. If it is optional, write ${env:NOT_SET:-}.",
+        assertThrows(IOException.class, () -> read("a.cfg", "store=${env:NOT_SET}")).getMessage());
+    assertEquals(Map.of("store", ""), read("a.cfg", "store=${env:NOT_SET:-}").values());
+  }
+
+  @Test
+  void readsTheTypedFormatAsText() throws IOException {
+    ConfigurationFile file =
+        read("a.config", "host=\"::1\"\nport=I\"80\"\nhosts=[ \\\n  \"a\", \\\n  \"b\", \\\n  ]\n");
+    assertEquals(Map.of("host", "::1", "port", "80", "hosts", "a,b"), file.values());
+  }
+}
