@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -106,6 +107,21 @@ class BuiltServerIT {
     StillpointProcess described =
         runExpecting(0, "table:describe", "Music", "--json", "--data", data);
     assertTrue(described.out().get(0).contains("\"TableName\":\"Music\""), described::transcript);
+  }
+
+  @Test
+  @Tag("OPS-5")
+  void backsUpToFolderWithAccentedNameWithoutLocale() throws Exception {
+    Path etc = Files.createDirectories(folder.resolve("d/etc"));
+    Files.writeString(etc.resolve("io.stillpoint.backup.cfg"), "store=" + folder + "/données");
+    stillpoint.environment("LC_ALL", "C");
+    StillpointProcess server = stillpoint.serve("--data", "d", "--port", "0", "--instant-tables");
+    request(endpoint(server), "CreateTable", MUSIC);
+    runExpecting(0, "backup:create", "Music", "--data", "d");
+
+    // A URI gives the bytes of the name, whatever the locale of this JVM is.
+    Path store = Path.of(URI.create(folder.toUri() + "donn%C3%A9es"));
+    assertTrue(filesIn(store) > 0, server::transcript);
   }
 
   @Test

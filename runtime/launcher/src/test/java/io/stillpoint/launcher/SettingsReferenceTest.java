@@ -19,7 +19,7 @@ class SettingsReferenceTest {
   private static final String INTRODUCTION =
       """
       Each file in the data folder's `etc/` has lines of the form `key=value`, in the syntax of Java properties files and
-      ISO 8859-1. `${env:NAME}` inserts an environment variable, and `${stillpoint.data}` the data folder. A secret is always
+      UTF-8. `${env:NAME}` inserts an environment variable, and `${stillpoint.data}` the data folder. A secret is always
       a reference, `file:PATH` or `env:NAME`. Replace a word in angle brackets with a name of your choice.
       A file that uses an unset variable is refused, unless it gives a default, as in `${env:NAME:-default}`.
 

@@ -2,7 +2,8 @@ package io.stillpoint.server.config;
 
 import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,12 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   /** Matches an array of that format, such as {@code ["a", "b"]}. */
   private static final Pattern TYPED_ARRAY = Pattern.compile("[A-Za-z]?\\[\\s*\"(.*)\"[\\s,]*]");
 
+  /** Some editors begin a file with this, which would become part of the first key. */
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+  /** What a decoder substitutes for bytes that are not UTF-8. */
+  private static final String REPLACEMENT_CHARACTER = "\uFFFD";
+
   private static final int MAX_SUBSTITUTIONS = 100;
 
   public ConfigurationFile {
@@ -63,7 +70,7 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   }
 
   /**
-   * Reads a file in ISO 8859-1, and substitutes its variables.
+   * Reads a file in UTF-8, and substitutes its variables.
    *
    * @param properties returns a framework property, or null if it is unset
    * @throws IOException if the file is missing, unreadable or malformed, or needs an environment
@@ -72,8 +79,10 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   public static ConfigurationFile read(Path file, UnaryOperator<String> properties)
       throws IOException {
     Properties raw = new Properties();
-    try (InputStream bytes = Files.newInputStream(file)) {
-      raw.load(bytes);
+    try {
+      // Decodes leniently, because the encoding of a comment does not matter.
+      String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+      raw.load(new StringReader(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text));
       Map<String, String> values = new HashMap<>();
       raw.forEach((key, value) -> values.put(key.toString(), value.toString().strip()));
       if (values.values().stream().allMatch(ConfigurationFile::isTyped)) {
@@ -86,9 +95,22 @@ public record ConfigurationFile(String name, Map<String, String> values) {
                   ? System.getenv(name.substring("env:".length()))
                   : unsubstituted.getOrDefault(name, properties.apply(name));
       values.replaceAll((key, value) -> substitute(key, value, lookup));
+      values.forEach(ConfigurationFile::requireDecoded);
       return new ConfigurationFile(file.getFileName().toString(), values);
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Refuses text in another encoding, which would silently name another folder or database. */
+  private static void requireDecoded(String key, String value) {
+    if (key.contains(REPLACEMENT_CHARACTER)) {
+      // Not shown, because a secret on a line of its own reads as a key.
+      throw new IllegalArgumentException("A key is not valid UTF-8. Save the file as UTF-8.");
+    }
+    if (value.contains(REPLACEMENT_CHARACTER)) {
+      throw new IllegalArgumentException(
+          "The value of " + key + " is not valid UTF-8. Use UTF-8 for the file and its variables.");
     }
   }
 

@@ -2,14 +2,18 @@ package io.stillpoint.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("OPS-5")
 class ConfigurationFileTest {
@@ -42,5 +46,21 @@ class ConfigurationFileTest {
     ConfigurationFile file =
         read("a.config", "host=\"::1\"\nport=I\"80\"\nhosts=[ \\\n  \"a\", \\\n  \"b\", \\\n  ]\n");
     assertEquals(Map.of("host", "::1", "port", "80", "hosts", "a,b"), file.values());
+  }
+
+  @Test
+  void readsUtf8WithOrWithoutByteOrderMark() throws IOException {
+    assertEquals(Map.of("store", "/mnt/données"), read("a.cfg", "store=/mnt/données").values());
+    assertEquals(Map.of("store", "/mnt/数据"), read("a.cfg", "\uFEFFstore=/mnt/数据").values());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16"})
+  void refusesSettingInAnotherEncoding(Charset charset) throws IOException {
+    Path file = Files.writeString(etc.resolve("a.cfg"), "store=/mnt/données", charset);
+    String message =
+        assertThrows(IOException.class, () -> ConfigurationFile.read(file, name -> null))
+            .getMessage();
+    assertTrue(message.contains("is not valid UTF-8"), message);
   }
 }
