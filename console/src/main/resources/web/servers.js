@@ -10,7 +10,8 @@ const serverRow = (server) => el('.task.wide', { key: server.id },
     `Version ${server.version}`,
     caption(server.address || 'No endpoint'),
     caption(`Last contact ${format.time(server.lastContact)}`),
-    server.health === 'UNREACHABLE' ? problem('It has stopped reporting.') : server.findings.map(problem)));
+    server.health === 'UNREACHABLE' ? problem('It has stopped reporting.')
+      : server.activity.findings.map(finding => problem(`${finding.check}: ${finding.detail}`))));
 
 /** Compares the bundles of the servers, and lists first those that differ. */
 function bundles(servers) {

@@ -80,21 +80,7 @@ public final class DeploymentHealth {
       // The check "servers" reports that, and its findings are outdated.
       return List.of();
     }
-    List<Servers.Finding> findings =
-        server
-            .activity()
-            .map(Servers.Activity::findings)
-            .orElseGet(
-                () ->
-                    server.findings().stream()
-                        .map(
-                            text ->
-                                new Servers.Finding(
-                                    ServersCheck.NAME,
-                                    server.health() == Servers.Status.FAILED,
-                                    text))
-                        .toList());
-    return findings.stream()
+    return server.activity().findings().stream()
         .map(
             each ->
                 new CheckResult(

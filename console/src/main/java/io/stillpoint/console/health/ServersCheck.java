@@ -58,13 +58,7 @@ public final class ServersCheck implements HealthCheck {
     Map<List<String>, List<String>> byDifference = new LinkedHashMap<>();
     for (Servers.Summary other : others) {
       List<String> different = new ArrayList<>(differentKeys(self.bundles(), other.bundles()));
-      other
-          .activity()
-          .ifPresent(
-              activity ->
-                  different.addAll(
-                      differentKeys(
-                          self.activity().orElseThrow().settings(), activity.settings())));
+      different.addAll(differentKeys(self.activity().settings(), other.activity().settings()));
       if (!other.isUnreachable() && !different.isEmpty()) {
         byDifference.computeIfAbsent(different, key -> new ArrayList<>()).add(nameOf(other));
       }

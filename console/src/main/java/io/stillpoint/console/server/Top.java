@@ -80,7 +80,7 @@ public final class Top extends ReadOnlyCommand {
           : serverService.stream()
               .flatMap(servers -> servers.others().stream())
               .filter(server -> !server.isUnreachable())
-              .flatMap(server -> server.activity().stream())
+              .map(Servers.Summary::activity)
               .toList();
     } catch (AdminException e) {
       ProgressReporter.printToSession("This covers only this server. " + e.getMessage());

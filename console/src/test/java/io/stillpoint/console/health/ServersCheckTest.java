@@ -3,12 +3,12 @@ package io.stillpoint.console.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.felix.hc.api.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,9 +35,8 @@ class ServersCheckTest {
         Map.of(),
         health,
         List.of(),
-        List.of(),
         CONTACT,
         false,
-        Optional.empty());
+        new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of()));
   }
 }

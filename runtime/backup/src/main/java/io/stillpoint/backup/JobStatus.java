@@ -48,11 +48,11 @@ public record JobStatus(
       fields ->
           new Checkpoint(
               fields.required("parts", INT, Checkpoint::parts),
-              fields.withDefault("offset", LONG, Checkpoint::offset, 0L),
+              fields.required("offset", LONG, Checkpoint::offset),
               fields.required("partItems", LONG, Checkpoint::items),
               fields.required("partBytes", LONG, Checkpoint::bytes),
-              fields.withDefault("errors", LONG, Checkpoint::errors, 0L),
-              fields.withDefault("firstError", TEXT, Checkpoint::firstError, ""));
+              fields.required("errors", LONG, Checkpoint::errors),
+              fields.required("firstError", TEXT, Checkpoint::firstError));
 
   static final Layout<JobStatus> LAYOUT =
       fields ->
@@ -61,7 +61,7 @@ public record JobStatus(
               fields.inline(JobStatus::problemLayout, JobStatus::problem),
               fields.required("attempts", INT, JobStatus::attempts),
               fields.inline(Activity.LAYOUT, JobStatus::activity),
-              fields.withDefault("verifiedParts", INT, JobStatus::verifiedParts, 0),
+              fields.required("verifiedParts", INT, JobStatus::verifiedParts),
               fields.inline(CHECKPOINT, JobStatus::checkpoint),
               fields.required("fingerprint", TEXT, JobStatus::fingerprint),
               fields.optional("logCheckpoint", TEXT, JobStatus::logCheckpoint),

@@ -70,7 +70,7 @@ final class VerifyHandler extends BackupJobHandler {
             "verification checkpoint",
             fields ->
                 new ResumePoint(
-                    fields.emptyIfNull("position", ScanPosition.FIELD, ResumePoint::position),
+                    fields.optional("position", ScanPosition.FIELD, ResumePoint::position),
                     fields.required("steps", LONG, ResumePoint::steps),
                     fields.required("scanOrderSince", LONG, ResumePoint::scanOrderSince),
                     fields.required("result", objectOf(Verification.LAYOUT), ResumePoint::result)));

@@ -255,7 +255,7 @@ final class WriteHandler extends BackupJobHandler {
       store.put(job().requireFolder() + AmazonManifests.STARTED, Bytes.EMPTY);
     } else {
       // A server that cannot decrypt the store's saved state would write under the wrong key.
-      SavedState.requireKeys(store);
+      SavedState.requireReadable(store);
     }
     return new DataFileWriter(
         store,

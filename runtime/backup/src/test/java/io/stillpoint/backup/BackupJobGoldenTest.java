@@ -2,11 +2,9 @@ package io.stillpoint.backup;
 
 import static io.stillpoint.engine.codec.Golden.TABLE;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
-import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
@@ -43,7 +41,7 @@ class BackupJobGoldenTest {
   void verificationCheckpointWithoutPosition() {
     var point = new VerifyHandler.ResumePoint(null, 4, 5, RESULT);
     Bytes stored = VerifyHandler.ResumePoint.CODEC.encode(point);
-    assertTrue(stored.utf8().startsWith("{\"position\":\"\","), stored.utf8());
+
     assertEquals(point, VerifyHandler.ResumePoint.CODEC.decode(stored));
   }
 
@@ -79,34 +77,6 @@ class BackupJobGoldenTest {
         importJob(new Problem(Problem.Code.WAITING, "later", "why"), 5, checkpoint),
         BackupJobGoldenTest::decode,
         BackupJob::encode);
-    Problem failure = Problem.of(Problem.Code.FAILURE, "why");
-    assertReads(
-        "backup-job.earlier.json", importJob(failure, 5, checkpoint), BackupJobGoldenTest::decode);
-    assertReads(
-        "backup-job.earliest.json",
-        importJob(failure, 0, new Checkpoint(6, 0, 8, 9)),
-        BackupJobGoldenTest::decode);
-  }
-
-  @Test
-  void readsProblemsThatEarlierVersionsStoredAsOneText() {
-    assertEquals(Problem.Code.CANCELED, earlierProblem("Canceled by job:cancel.").code());
-    assertEquals(
-        Problem.Code.INVALID_ITEMS,
-        earlierProblem(
-                "Some of the items failed validation checks and were not imported. Errors: 1.")
-            .code());
-    assertEquals(
-        new Problem(
-            Problem.Code.FAILURE,
-            "It failed. See the server log.",
-            "It failed. Cause: db.internal"),
-        earlierProblem("It failed. Cause: db.internal"));
-  }
-
-  private static Problem earlierProblem(String text) {
-    String stored = Golden.read("backup-job.earlier.json").utf8().replace("why", text);
-    return decode(Bytes.utf8(stored)).status().problem();
   }
 
   /** A signature is valid only for these exact bytes. */

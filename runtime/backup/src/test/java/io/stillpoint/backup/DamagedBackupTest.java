@@ -57,7 +57,7 @@ class DamagedBackupTest extends BackupFixture {
         "checksum does not match");
     assertRejected(
         file,
-        Bytes.utf8(text.replace("\"formatVersion\":1", "\"formatVersion\":2")).array(),
+        Bytes.utf8(text.replace("\"formatVersion\":2", "\"formatVersion\":3")).array(),
         "Use a newer Stillpoint");
     assertRejected(file, Bytes.utf8(text.substring(0, 100)).array(), "not a valid JSON object");
     assertRejected(file, Files.readAllBytes(manifests.get(1)), "belongs to another backup");

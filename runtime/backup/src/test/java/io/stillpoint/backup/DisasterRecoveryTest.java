@@ -379,7 +379,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     Path damaged =
         folder.resolve("store/" + BackupInfo.folder(ACCOUNT, "Damaged", backUp(lost, "Damaged")));
     Files.writeString(damaged.resolve(Manifest.FILE), "{");
-    // No state is saved, as in a store that an earlier version wrote.
+    // The deployment is lost before it has saved its state.
     lose(lost);
 
     BackupServer next = start("next");

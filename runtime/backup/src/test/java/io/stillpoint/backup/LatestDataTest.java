@@ -3,7 +3,6 @@ package io.stillpoint.backup;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -269,25 +268,6 @@ class LatestDataTest extends DeploymentsFixture {
   }
 
   @Test
-  void asksIfArchivesWithoutPositionsCompete() throws IOException {
-    Path right = folder.resolve("right.db");
-    Path dump = createArchivedTableAndDump(right);
-    writeAndStop(right, 1, 3);
-    writeAndStop(dump, 1, 2);
-    BackupServer next = start("next");
-    String first = next.recovery.archives().get(0).id();
-    removePositions(next);
-
-    TableStep step = next.recovery.plan(ALL).tables().get(0);
-    assertEquals(Action.BLOCKED, step.action());
-    next.recovery.archives().forEach(archive -> assertContains(archive.id(), step.note()));
-    assertThrows(
-        AdminException.class,
-        () -> next.recovery.restoreToTime(ACCOUNT, "Music", null, null, "Latest", null));
-    assertRecovers(3, next, new Request(null, null, null, false, Set.of(first)));
-  }
-
-  @Test
   void asksIfLostTableWasNotRecoveredFromItsNamesake() {
     BackupServer lost = start("lost");
     createAndBackUp(lost, "Music", 1);
@@ -365,20 +345,8 @@ class LatestDataTest extends DeploymentsFixture {
     return Files.copy(database, folder.resolve("dump.db"));
   }
 
-  /** Rewrites the archives' manifests as an earlier version wrote them. */
-  private static void removePositions(BackupServer server) {
-    BackupStore store = server.context.stores().store();
-    for (var archive : server.recovery.archives()) {
-      String key = archive.folder() + "archive.json";
-      String content = JsonFields.parse(store.get(key).orElseThrow()).text("content");
-      String earlier = content.replaceFirst(",\"position\":\\{[^}]*}", "");
-      assertNotEquals(content, earlier);
-      putManifest(store, key, earlier);
-    }
-  }
-
   private static void putManifest(BackupStore store, String key, String content) {
-    JsonWriter manifest = new JsonWriter().object().member("format", 1);
+    JsonWriter manifest = new JsonWriter().object().member("format", 2);
     manifest.member("sha256", Bytes.utf8(content).sha256().hex()).member("content", content);
     store.put(key, manifest.endObject().toBytes());
   }

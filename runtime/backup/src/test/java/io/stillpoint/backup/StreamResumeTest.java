@@ -86,6 +86,34 @@ class StreamResumeTest extends BackupFixture {
     assertContains(TRIMMED, server.client.fails("GetShardIterator", request(after(old.get(0)))));
   }
 
+  @Test
+  void letsHandlerSkipRepeatsByStoringSequenceNumberAsNumber() {
+    List<String> numbers = write(0, 2);
+    server.createTable("Seen", 0, 0);
+    String update =
+        "{'TableName':'Seen','Key':{'k':{'N':'1'}},'UpdateExpression':'SET seen = :n',"
+            + "'ConditionExpression':'attribute_not_exists(seen) OR seen < :n',"
+            + "'ExpressionAttributeValues':{':n':{'N':'%s'}},'ReturnValues':'UPDATED_NEW'}";
+
+    for (String number : numbers) {
+      assertEquals(
+          List.of(number), values("N", server.client.ok("UpdateItem", update.formatted(number))));
+    }
+    for (String repeated : numbers) {
+      assertContains(
+          "ConditionalCheckFailed", server.client.fails("UpdateItem", update.formatted(repeated)));
+    }
+  }
+
+  @Test
+  void ordersSequenceNumbersAlikeAsTextAndAsNumbers() {
+    List<String> numbers = new ArrayList<>(values("StartingSequenceNumber", describe()));
+    numbers.addAll(write(0, 3));
+
+    numbers.forEach(number -> assertTrue(number.matches("[1-9][0-9]{37}"), number));
+    assertEquals(numbers.stream().sorted().distinct().toList(), numbers);
+  }
+
   private void copyDatabase(String from, String to) throws IOException {
     stop();
     Files.copy(folder.resolve(from), folder.resolve(to), REPLACE_EXISTING);

@@ -411,8 +411,7 @@ class VectorIndexTest extends VerifyFixture {
   @Test
   void restoresImportsRepairsAndExpires() throws Exception {
     String name = "{'TableName':'Far'}";
-    assertContains(
-        "'format':{'N':'5'}".replace('\'', '"'), data().copy().stored().document().utf8());
+
     server.engine.clock.advanceUntil(
         "the index is measured",
         () -> client.ok("DescribeTable", name).contains("'IndexSizeBytes':36,'ItemCount':3"));

@@ -99,11 +99,11 @@ final class Checkpoint {
 
   /** Decodes a table's entry. Without one, the migration is at its start. */
   static Checkpoint of(TableDefinition table, @Nullable Entry entry) {
+    if (entry != null) {
+      return CheckpointFormat.CODEC.decode(entry.value());
+    }
     Optional<TableMigration> migration = table.setting(TableMigration.SETTING);
     boolean fromExport = migration.filter(each -> !each.export().isEmpty()).isPresent();
-    if (entry != null) {
-      return CheckpointFormat.decode(entry.value(), fromExport);
-    }
     String source = migration.map(each -> each.endpoint() + "/" + each.table()).orElse("");
     PassProgress start =
         fromExport
@@ -128,7 +128,7 @@ final class Checkpoint {
 
   /** Stores this checkpoint, or returns false if the entry has changed since it was read. */
   boolean replace(TableData copy, @Nullable Entry read) {
-    Bytes value = CheckpointFormat.encode(this);
+    Bytes value = CheckpointFormat.CODEC.encode(this);
     return (read != null && read.value().equals(value))
         || copy.commit(
             List.of(

@@ -10,13 +10,11 @@ import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Fields;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.migration.Checkpoint.Backlog;
 import io.stillpoint.migration.Checkpoint.Listing;
 import io.stillpoint.migration.Checkpoint.Messages;
@@ -39,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a {@link Checkpoint} to and from JSON. The state is an object with its {@code type} and
- * only its own data, and absent values are left out. {@link FlatCheckpoint} reads format 1.
+ * only its own data, and absent values are left out.
  */
 final class CheckpointFormat {
-  private static final String KIND = "migration checkpoint";
+
   private static final int FORMAT = 2;
 
   /** The constant names are stored. */
@@ -153,26 +151,10 @@ final class CheckpointFormat {
               fields.required("problem", TEXT, Messages::problem),
               fields.required("notes", listOf(TEXT), Messages::notes));
 
+  static final RecordCodec<Checkpoint> CODEC =
+      RecordCodec.json("migration checkpoint", CheckpointFormat::checkpoint);
+
   private CheckpointFormat() {}
-
-  static Bytes encode(Checkpoint checkpoint) {
-    return RecordCodec.json(KIND, CheckpointFormat::checkpoint).encode(checkpoint);
-  }
-
-  /**
-   * Reads a checkpoint of either format.
-   *
-   * @param fromExport whether the migration loads an export, which format 1 does not say
-   * @throws UnreadableRecordException if the value is damaged or has a newer format
-   */
-  static Checkpoint decode(Bytes value, boolean fromExport) {
-    Layout<Checkpoint> eitherFormat =
-        fields -> {
-          FlatCheckpoint flat = new FlatCheckpoint(fields, fromExport);
-          return flat.isPresent() ? flat.read() : checkpoint(fields);
-        };
-    return RecordCodec.json(KIND, eitherFormat).decode(value);
-  }
 
   private static Checkpoint checkpoint(Fields<Checkpoint> fields) {
     fields.format("format", FORMAT);

@@ -61,7 +61,7 @@ final class MigrationJobHandler implements JobHandler {
       worker = new MigrationWorker(context, copy, Checkpoint.of(copy.copy().definition(), stored));
     }
     Step next = advance(worker);
-    saved = CheckpointFormat.encode(worker.checkpoint);
+    saved = CheckpointFormat.CODEC.encode(worker.checkpoint);
     // If a command has changed the entry meanwhile, the next step starts again from that.
     boolean isStored = worker.checkpoint.replace(copy, stored);
     if (isStored && worker.writable != null) {

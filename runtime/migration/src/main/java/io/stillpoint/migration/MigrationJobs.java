@@ -59,9 +59,8 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   /** The table that a job works on. */
   record Target(String account, String name, TableId id) {
     static final RecordCodec<Target> CODEC =
-        RecordCodec.positional(
+        RecordCodec.json(
             "migration job",
-            "/",
             fields ->
                 new Target(
                     fields.required("account", TEXT, Target::account),

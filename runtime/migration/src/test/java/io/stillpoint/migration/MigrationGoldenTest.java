@@ -34,23 +34,15 @@ class MigrationGoldenTest {
   @Test
   void payload() {
     assertSameBytes(
-        "migration-job.txt",
+        "migration-job.json",
         new MigrationJobs.Target(ACCOUNT, "Music", TABLE_ID),
         MigrationJobs.Target.CODEC);
   }
 
   private static Checkpoint checkpoint(String state) {
-    return upgrade(state, false, state);
-  }
-
-  /** Checks that a file of format 1 becomes one of format 2, and decodes that. */
-  private static Checkpoint upgrade(String oldName, boolean fromExport, String newName) {
-    Bytes old = Golden.read("migration-checkpoint." + oldName + ".json");
-    Bytes stored = Golden.read("migration-checkpoint-2." + newName + ".json");
-    assertEquals(
-        stored.utf8(), CheckpointFormat.encode(CheckpointFormat.decode(old, fromExport)).utf8());
-    Checkpoint checkpoint = CheckpointFormat.decode(stored, fromExport);
-    assertEquals(stored.utf8(), CheckpointFormat.encode(checkpoint).utf8());
+    Bytes stored = Golden.read("migration-checkpoint." + state + ".json");
+    Checkpoint checkpoint = CheckpointFormat.CODEC.decode(stored);
+    assertEquals(stored.utf8(), CheckpointFormat.CODEC.encode(checkpoint).utf8());
     return checkpoint;
   }
 
@@ -58,7 +50,7 @@ class MigrationGoldenTest {
   void checkpointOfAFirstCopyFromAnExport() {
     assertEquals(
         new Copying(new ExportProgress(day(1), new SourceCursor.Checkpoint(1, 2, 70, 0)), true),
-        upgrade("copying", true, "loading-export").state());
+        checkpoint("loading-export").state());
   }
 
   @Test

@@ -966,7 +966,6 @@ class MigrationTest {
   void waitsForConfirmationWithoutASignatureAndSurvivesARotation() {
     start(0);
     awaitEqual();
-    // An earlier version has stored no signature.
     target.signatures.revoke(SourceRecord.key(target.engine.open("Orders").id()));
     restart(Duration.ZERO, () -> change(1));
     assertContains("masterkey:confirm", awaitState("UNSIGNED").problem());

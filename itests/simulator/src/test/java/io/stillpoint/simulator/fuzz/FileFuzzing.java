@@ -126,7 +126,7 @@ final class FileFuzzing {
         new Everywhere(
             new JsonWriter()
                 .object()
-                .member("format", 1)
+                .member("format", 2)
                 .member("sha256", checksum)
                 .member("content", input.utf8())
                 .endObject()

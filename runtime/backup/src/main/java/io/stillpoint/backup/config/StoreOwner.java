@@ -1,5 +1,6 @@
 package io.stillpoint.backup.config;
 
+import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -9,14 +10,11 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -52,17 +50,17 @@ public final class StoreOwner {
     /** Precedes all real tokens. */
     private static final Token NONE = new Token(0, "");
 
-    private static final FieldType<Long> PADDED_NUMBER =
-        TEXT.as("a number", Long::valueOf, number -> String.format(Locale.ROOT, "%018d", number));
+    private static final int FORMAT = 2;
 
     static final RecordCodec<Token> CODEC =
-        RecordCodec.positional(
+        RecordCodec.json(
             "owner token",
-            " ",
-            fields ->
-                new Token(
-                    fields.required("number", PADDED_NUMBER, Token::number),
-                    fields.required("nonce", TEXT, Token::nonce)));
+            fields -> {
+              fields.format("format", FORMAT);
+              return new Token(
+                  fields.required("number", LONG, Token::number),
+                  fields.required("nonce", TEXT, Token::nonce));
+            });
 
     private static Token of(@Nullable VersionedRow row) {
       return row == null ? NONE : CODEC.decode(row.value());
@@ -127,7 +125,8 @@ public final class StoreOwner {
 
   private Optional<VersionedRow> verifiedToken(BackupStore store, String deployment) {
     // The file first: the row is then at least as new, unless another copy wrote the file.
-    Token stored = read(store, fileOf(deployment));
+    Token stored =
+        StoredRecords.readIntact(store, fileOf(deployment), Token.CODEC::decode).orElse(Token.NONE);
     Optional<VersionedRow> row = metadata.get(COLLECTION, TOKEN);
     Token own = Token.of(row.orElse(null));
     if (!stored.equals(Token.NONE) && !stored.equals(own) && stored.number() >= own.number()) {
@@ -141,20 +140,6 @@ public final class StoreOwner {
           null);
     }
     return row;
-  }
-
-  /** Returns {@link Token#NONE} if the file is absent or damaged. */
-  private static Token read(BackupStore store, String file) {
-    try {
-      return store.get(file).map(Token.CODEC::decode).orElse(Token.NONE);
-    } catch (UnreadableRecordException e) {
-      return Token.NONE;
-    } catch (BackupException e) {
-      if (e.isRetryable()) {
-        throw e;
-      }
-      return Token.NONE;
-    }
   }
 
   private static String fileOf(String deployment) {

@@ -7,6 +7,7 @@ import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.store.BackupException;
@@ -27,7 +28,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The manifest of one uninterrupted history of a table, for point-in-time recovery. It consists of
@@ -37,9 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the number of passes that have updated it
  * @param table DELETING once the archive is {@linkplain #isFinal final}
  * @param latest the cycles hold every write before this time, and no such write can still commit
- * @param cycles at least one, oldest first; stored under the name "generations"
- * @param position ranks the latest time among the table's backups and archives; null if an earlier
- *     Stillpoint wrote the manifest
+ * @param cycles at least one, oldest first
+ * @param position ranks the latest time among the table's backups and archives
  * @param clockFaults the periods whose times do not tell what the table held
  * @param archivedUntil the latest time in the stored manifest. A {@link Heartbeat} may have
  *     advanced {@code latest} beyond it, to which the same items belong
@@ -50,13 +49,15 @@ record Archive(
     TableDefinition table,
     Instant latest,
     List<Cycle> cycles,
-    @Nullable Position position,
+    Position position,
     ClockFaults clockFaults,
     Instant archivedUntil)
     implements RestoreSource {
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
-  private static final int FORMAT = 1;
+
+  /** Also stands for the layout of the files, which {@link ItemVersion} defines. */
+  private static final int FORMAT = 2;
 
   private static final Layout<Archive> LAYOUT =
       fields ->
@@ -65,8 +66,8 @@ record Archive(
               fields.required("version", LONG, Archive::version),
               fields.required("table", TABLE_DEFINITION, Archive::table),
               fields.required("latest", ISO_TIME, Archive::latest),
-              fields.required("generations", listOf(objectOf(Cycle.LAYOUT)), Archive::cycles),
-              fields.optional("position", objectOf(Position.LAYOUT), Archive::position),
+              fields.required("cycles", listOf(objectOf(Cycle.LAYOUT)), Archive::cycles),
+              fields.required("position", objectOf(Position.LAYOUT), Archive::position),
               fields.inline(ClockFaults.LAYOUT, Archive::clockFaults));
 
   static final RecordCodec<Archive> CODEC =
@@ -85,14 +86,14 @@ record Archive(
       TableDefinition table,
       Instant latest,
       List<Cycle> cycles,
-      @Nullable Position position,
+      Position position,
       ClockFaults clockFaults) {
     this(id, version, table, latest, cycles, position, clockFaults, latest);
   }
 
   /** Returns this archive of a table that is known to have had no write until a later time. */
   Archive idleUntil(Instant time) {
-    if (position == null || isFinal() || !time.isAfter(latest)) {
+    if (isFinal() || !time.isAfter(latest)) {
       return this;
     }
     return new Archive(
@@ -213,7 +214,7 @@ record Archive(
     String prefix = "Cannot read " + folder + MANIFEST + ": ";
     Optional<Archive> archive;
     try {
-      archive = store.get(folder + MANIFEST).map(CODEC::decode);
+      archive = StoredRecords.read(store, folder + MANIFEST, CODEC::decode);
     } catch (UnreadableRecordException e) {
       throw new BackupException(prefix + e.reason(), false, e);
     }

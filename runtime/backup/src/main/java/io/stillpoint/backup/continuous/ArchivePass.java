@@ -1,7 +1,5 @@
 package io.stillpoint.backup.continuous;
 
-import static java.util.Objects.requireNonNull;
-
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Entry;
@@ -122,7 +120,7 @@ final class ArchivePass {
             isFinal ? table : Archive.withoutFinalMarker(table),
             toMillis(latest),
             cycles,
-            requireNonNull(archive.position()).withSequence(WriteTimes.of(toMillis(latest))),
+            archive.position().withSequence(WriteTimes.of(toMillis(latest))),
             clockFaults(cycles.get(0)));
     return new ArchiverState(next, location, server, next.newest().isCopying() ? cursor : null);
   }

@@ -13,9 +13,8 @@ import java.time.Instant;
  */
 record ArchiveTime(Instant time, String folder) {
   static final RecordCodec<ArchiveTime> CODEC =
-      RecordCodec.positional(
+      RecordCodec.json(
           "point in time",
-          " ",
           fields ->
               new ArchiveTime(
                   fields.required("time", ISO_TIME, ArchiveTime::time),

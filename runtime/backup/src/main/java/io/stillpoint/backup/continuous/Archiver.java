@@ -295,12 +295,7 @@ final class Archiver implements TablePoller.Task {
       ArchiverState state, Observation seen, BackupStore store, boolean interrupted) {
     Archive archive = state.archive();
     Position position = archive.position();
-    if (position == null) {
-      // An earlier version of Stillpoint has written the archive.
-      position =
-          new Predecessors(store, table, context.heartbeats()::extend)
-              .next(context.deployment().get());
-    } else if (interrupted
+    if (interrupted
         || !state.server().equals(context.server())
         || !Objects.equals(position.timeline(), seen.timeline())) {
       position =
@@ -320,7 +315,7 @@ final class Archiver implements TablePoller.Task {
   /** Publishes and commits a new, empty archive. Returns the pause before the next run. */
   private Duration start(Observation seen, BackupStore store, String location) {
     progress.abandon();
-    SavedState.requireKeys(store);
+    SavedState.requireReadable(store);
     boolean retry = starting != null;
     Archive archive = starting != null ? starting : newArchive(seen, store);
     archive.publish(store);

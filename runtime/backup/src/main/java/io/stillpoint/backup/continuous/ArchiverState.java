@@ -26,7 +26,7 @@ record ArchiverState(Archive archive, String store, String server, @Nullable Ent
                   fields.required("archive", Archive.NESTED, ArchiverState::archive),
                   fields.required("store", TEXT, ArchiverState::store),
                   fields.required("server", TEXT, ArchiverState::server),
-                  fields.emptyIfNull("cursor", HEX_KEY, ArchiverState::cursor)));
+                  fields.optional("cursor", HEX_KEY, ArchiverState::cursor)));
 
   ArchiverState with(Archive next) {
     return new ArchiverState(next, store, server, cursor);

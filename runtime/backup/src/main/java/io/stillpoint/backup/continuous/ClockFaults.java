@@ -38,8 +38,8 @@ record ClockFaults(List<Period> faults, List<Period> leaps) {
   static final Layout<ClockFaults> LAYOUT =
       fields ->
           new ClockFaults(
-              fields.withDefault("clockFaults", PERIODS, ClockFaults::faults, List.of()),
-              fields.withDefault("clockLeaps", PERIODS, ClockFaults::leaps, List.of()));
+              fields.required("clockFaults", PERIODS, ClockFaults::faults),
+              fields.required("clockLeaps", PERIODS, ClockFaults::leaps));
 
   /** The times from {@code from}, inclusive, to {@code to}, exclusive. */
   record Period(Instant from, Instant to) {

@@ -6,12 +6,12 @@ import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.codec.CachingCodec;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -64,16 +64,7 @@ record Heartbeat(String server, Map<String, Claim> claims) {
    * @throws BackupException if the store fails
    */
   static Heartbeat load(BackupStore store, String deployment) {
-    try {
-      return store.get(key(deployment)).map(FILES::decode).orElse(NONE);
-    } catch (UnreadableRecordException e) {
-      return NONE;
-    } catch (BackupException e) {
-      if (e.isRetryable()) {
-        throw e;
-      }
-      return NONE;
-    }
+    return StoredRecords.readIntact(store, key(deployment), FILES::decode).orElse(NONE);
   }
 
   void save(BackupStore store, String deployment) {
@@ -84,12 +75,7 @@ record Heartbeat(String server, Map<String, Claim> claims) {
   static UnaryOperator<Archive> extender(BackupStore store) {
     Map<String, Heartbeat> loaded = new HashMap<>();
     return archive ->
-        archive
-            .deployment()
-            .map(
-                deployment ->
-                    loaded.computeIfAbsent(deployment, id -> load(store, id)).extend(archive))
-            .orElse(archive);
+        loaded.computeIfAbsent(archive.deployment(), id -> load(store, id)).extend(archive);
   }
 
   /** Advances the latest time of a stored manifest as far as this heartbeat vouches for it. */

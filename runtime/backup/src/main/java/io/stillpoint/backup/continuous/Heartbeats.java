@@ -8,6 +8,7 @@ import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -36,16 +37,16 @@ final class Heartbeats {
 
   /** Extends an archive by the heartbeat that was last read. Does not block. */
   Archive extend(Archive archive) {
-    return archive
-        .deployment()
-        .map(known::get)
+    return Optional.ofNullable(known.get(archive.deployment()))
         .map(last -> last.heartbeat().extend(archive))
         .orElse(archive);
   }
 
   /** Extends an archive by a heartbeat that is at most a few seconds old. */
   Archive extend(Archive archive, BackupStore store) {
-    archive.deployment().filter(this::isOutdated).ifPresent(deployment -> load(store, deployment));
+    if (isOutdated(archive.deployment())) {
+      load(store, archive.deployment());
+    }
     return extend(archive);
   }
 
@@ -54,9 +55,7 @@ final class Heartbeats {
    * which another server has published while this one's archiver slept.
    */
   Archive lastKnown(Archive archive) {
-    return archive
-        .deployment()
-        .map(known::get)
+    return Optional.ofNullable(known.get(archive.deployment()))
         .map(last -> last.heartbeat().claims().get(archive.folder()))
         .map(claim -> archive.idleUntil(claim.time()))
         .orElse(archive);

@@ -71,7 +71,7 @@ final class IdleArchives {
     idle.stream()
         .collect(
             Collectors.groupingBy(
-                each -> each.archive().deployment().orElseThrow(),
+                each -> each.archive().deployment(),
                 Collectors.toMap(each -> each.archive().folder(), Idle::claim)))
         .forEach((deployment, claims) -> context.heartbeats().publish(store, deployment, claims));
     // Another server's clock is wrong, and only passes record that.

@@ -3,6 +3,7 @@ package io.stillpoint.backup.continuous;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.changelog.LogRecord;
+import io.stillpoint.format.entry.ChangeRecord;
 import io.stillpoint.format.entry.ItemEntry;
 import io.stillpoint.format.key.KeyCodec;
 import java.io.BufferedInputStream;
@@ -24,8 +25,9 @@ import java.util.zip.GZIPOutputStream;
  * @param time in epoch microseconds, or 0 in a base copy
  * @param digest {@link KeyCodec#digest} of the item's key
  * @param json the item in canonical JSON, or empty if it was deleted
+ * @param deletedKey the key attributes of a deleted item in canonical JSON; otherwise empty
  */
-record ItemVersion(long time, Bytes digest, Bytes json) {
+record ItemVersion(long time, Bytes digest, Bytes json, Bytes deletedKey) {
   /** A file ends with the page that reaches this uncompressed size. */
   static final int FILE_BYTES = 2 << 20;
 
@@ -34,12 +36,18 @@ record ItemVersion(long time, Bytes digest, Bytes json) {
 
   /** Returns the version of an item in a base copy. */
   static ItemVersion of(Entry item) {
-    return new ItemVersion(0, KeyCodec.digest(item.key()), ItemEntry.jsonBytes(item.value()));
+    return new ItemVersion(
+        0, KeyCodec.digest(item.key()), ItemEntry.jsonBytes(item.value()), Bytes.EMPTY);
   }
 
   /** Returns the version that a change has made. */
   static ItemVersion of(LogRecord record) {
-    return new ItemVersion(record.time(), record.change().digest(), record.change().newImage());
+    ChangeRecord change = record.change();
+    return new ItemVersion(
+        record.time(),
+        change.digest(),
+        change.newImage(),
+        change.isRemoval() ? change.keys() : Bytes.EMPTY);
   }
 
   /** Returns whether a file with some versions takes more. */
@@ -49,7 +57,7 @@ record ItemVersion(long time, Bytes digest, Bytes json) {
 
   /** Returns the uncompressed length in bytes. */
   int length() {
-    return Long.BYTES + DIGEST_LENGTH + Integer.BYTES + json.length();
+    return Long.BYTES + DIGEST_LENGTH + 2 * Integer.BYTES + json.length() + deletedKey.length();
   }
 
   static Bytes compress(List<ItemVersion> versions) {
@@ -62,6 +70,8 @@ record ItemVersion(long time, Bytes digest, Bytes json) {
         out.write(version.digest().array());
         out.writeInt(version.json().length());
         out.write(version.json().array());
+        out.writeInt(version.deletedKey().length());
+        out.write(version.deletedKey().array());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -82,6 +92,7 @@ record ItemVersion(long time, Bytes digest, Bytes json) {
             new ItemVersion(
                 in.readLong(),
                 Bytes.wrap(in.readNBytes(DIGEST_LENGTH)),
+                Bytes.wrap(in.readNBytes(in.readInt())),
                 Bytes.wrap(in.readNBytes(in.readInt()))));
       }
     } catch (IOException e) {

@@ -8,7 +8,6 @@ import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -70,12 +69,8 @@ public final class Predecessors {
    * @param log the table's log, which must already have every write in the backup
    */
   public Position besideArchive(Position next, ChangeLog log) {
-    Position last =
-        ofTable.stream()
-            .map(RestoreSource::position)
-            .filter(Objects::nonNull)
-            .max(Position.ORDER)
-            .orElse(next);
+    Position last = ofTable.stream().map(RestoreSource::position).max(Position.ORDER).orElse(next);
+
     Position beside =
         next.withEra(last.era()).withSequence(Math.max(log.endTime(), last.sequence() + 1));
     return archiveEnd(last.era())

@@ -7,7 +7,6 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -37,8 +36,7 @@ public final class Resolver {
   /**
    * Returns the latest of one table's sources, or empty if there is none.
    *
-   * @throws BackupException if it is on an abandoned timeline, or if archives without positions
-   *     compete
+   * @throws BackupException if it is on an abandoned timeline
    */
   public <S extends RestoreSource> Optional<S> latest(List<S> sources) {
     if (sources.isEmpty()) {
@@ -50,9 +48,7 @@ public final class Resolver {
       // It may still be the right data: a swap may have taken the table away before that happened.
       throw undecided("The last data is from a timeline that its database has abandoned.", sources);
     }
-    if (latest.position() == null && hasForked(sources)) {
-      throw undecided("The table has several histories, and none is known to be current.", sources);
-    }
+
     return Optional.of(latest);
   }
 
@@ -72,7 +68,6 @@ public final class Resolver {
         && sources.stream()
             .filter(other -> other.era() == archive.era() && !isAbandoned(other))
             .map(RestoreSource::position)
-            .filter(Objects::nonNull)
             .anyMatch(position -> archive.archivedUntil().equals(position.supersededEnd()));
   }
 
@@ -81,14 +76,14 @@ public final class Resolver {
   }
 
   static Optional<String> timeline(RestoreSource source) {
-    return Optional.ofNullable(source.position()).map(Position::timeline);
+    return Optional.ofNullable(source.position().timeline());
   }
 
   /**
    * Returns the sources of the last table that has had a name. This deployment's tables take
    * precedence, because another one may be a recovery drill.
    *
-   * @throws BackupException if tables of several other deployments, or without positions, compete
+   * @throws BackupException if tables of several other deployments compete
    */
   public <S extends RestoreSource> List<S> lastTable(List<S> sources) {
     List<S> tables = lastOfEachTable(sources);
@@ -97,7 +92,7 @@ public final class Resolver {
     }
     Optional<String> own = ownDeployment.get();
     List<S> ownTables =
-        tables.stream().filter(table -> own.isPresent() && table.deployment().equals(own)).toList();
+        tables.stream().filter(table -> own.equals(Optional.of(table.deployment()))).toList();
     List<S> rivals = ownTables.isEmpty() ? tables : ownTables;
     S last = Collections.max(rivals, RestoreSource.ORDER);
     boolean supersedesAll =
@@ -150,12 +145,12 @@ public final class Resolver {
   }
 
   private static String describe(RestoreSource source) {
-    return "%s (%s %s, table created %s%s)"
+    return "%s (%s %s, table created %s in deployment %s)"
         .formatted(
             source.id(),
             source instanceof Archive ? "archive at" : "backup of",
             source.time(),
             source.table().created(),
-            source.deployment().map(id -> " in deployment " + id).orElse(""));
+            source.deployment());
   }
 }

@@ -5,17 +5,16 @@ import io.stillpoint.backup.files.Position;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** A complete backup or the end of an archive, as found in the store. */
 public sealed interface RestoreSource permits RestoreSource.Backup, Archive {
   /**
-   * Orders the sources of one table name, earliest first. Those without a position predate all
-   * others. The time decides only among them, and between backups that overlapped.
+   * Orders the sources of one table name, earliest first. The time decides only between backups
+   * that overlapped.
    */
   Comparator<RestoreSource> ORDER =
-      Comparator.comparing(RestoreSource::position, Comparator.nullsFirst(Position.ORDER))
+      Comparator.comparing(RestoreSource::position, Position.ORDER)
           .thenComparing(RestoreSource::time);
 
   String folder();
@@ -25,8 +24,7 @@ public sealed interface RestoreSource permits RestoreSource.Backup, Archive {
 
   TableDefinition table();
 
-  /** Returns null if an earlier version wrote this source. */
-  @Nullable Position position();
+  Position position();
 
   /** Returns the time of the data, which a wrong clock may have supplied. */
   Instant time();
@@ -34,18 +32,15 @@ public sealed interface RestoreSource permits RestoreSource.Backup, Archive {
   /** Returns false for an archive whose first base copy is not complete. */
   boolean hasData();
 
-  /** Returns the position's era, or 0 if there is none. */
   default long era() {
-    Position position = position();
-    return position == null ? 0 : position.era();
+    return position().era();
   }
 
-  /** Returns the position's deployment, if there is one. */
-  default Optional<String> deployment() {
-    return Optional.ofNullable(position()).map(Position::deployment);
+  default String deployment() {
+    return position().deployment();
   }
 
-  /** A complete backup. */
+  /** A complete backup with items of its own, unlike a system backup. */
   record Backup(String folder, BackupInfo info) implements RestoreSource {
     public Backup(BackupInfo info) {
       this(info.folder(), info);
@@ -62,8 +57,8 @@ public sealed interface RestoreSource permits RestoreSource.Backup, Archive {
     }
 
     @Override
-    public @Nullable Position position() {
-      return info.requireOrigin().position();
+    public Position position() {
+      return Objects.requireNonNull(info.requireOrigin().position());
     }
 
     @Override

@@ -77,7 +77,7 @@ public record BackupInfo(
    * @param marker the kind and value of the database's snapshot marker; for a system backup, its
    *     time and archive
    * @param time the instant of the items, or the start of the logical copy
-   * @param position null for an export, a system backup, and a backup of an earlier version
+   * @param position null for an export and a system backup
    */
   public record Origin(
       String backend,

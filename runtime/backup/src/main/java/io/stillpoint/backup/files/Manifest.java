@@ -7,6 +7,7 @@ import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.codec.Layout;
@@ -21,16 +22,20 @@ import java.util.Optional;
  */
 public record Manifest(BackupInfo info, List<DataFile> files) {
   public static final String FILE = "stillpoint-manifest.json";
-  private static final int VERSION = 1;
+  private static final int FORMAT = 2;
   private static final int TRAILER_BYTES = trailer(Bytes.EMPTY).length();
 
-  private static final Layout<Integer> HEADER = fields -> fields.format("formatVersion", VERSION);
+  private static final Layout<Integer> HEADER =
+      fields -> {
+        fields.format("formatVersion", FORMAT);
+        return FORMAT;
+      };
 
   private static final RecordCodec<Manifest> CODEC =
       RecordCodec.json(
           "backup manifest",
           fields -> {
-            fields.inline(HEADER, manifest -> VERSION);
+            fields.inline(HEADER, manifest -> FORMAT);
             return new Manifest(
                 fields.inline(BackupInfo.LAYOUT, Manifest::info),
                 fields.required("files", listOf(objectOf(DataFile.LAYOUT)), Manifest::files));
@@ -72,11 +77,11 @@ public record Manifest(BackupInfo info, List<DataFile> files) {
   /**
    * Reads a manifest, or returns empty if the key is absent.
    *
-   * @throws BackupException if the manifest is damaged or has an unknown version
+   * @throws BackupException if the manifest is damaged or has another format
    */
   public static Optional<Manifest> read(BackupStore store, String key) {
     try {
-      return store.get(key).map(Manifest::decode);
+      return StoredRecords.read(store, key, Manifest::decode);
     } catch (IllegalArgumentException e) {
       String reason =
           e instanceof UnreadableRecordException record ? record.reason() : e.getMessage();

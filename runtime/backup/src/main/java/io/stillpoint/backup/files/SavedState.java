@@ -8,9 +8,9 @@ import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 import static io.stillpoint.engine.codec.FieldType.setOf;
-import static io.stillpoint.engine.codec.FieldType.wrappedIn;
 
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.config.StoredRecords;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.codec.CachingCodec;
@@ -52,8 +52,8 @@ public record SavedState(
     Map<String, String> declarations) {
   private static final String ROOT = "deployments/";
   private static final String SUFFIX = ".json";
-  private static final int FORMAT = 1;
-  private static final FieldType<Set<String>> IDS = setOf(wrappedIn("id", TEXT));
+  private static final int FORMAT = 2;
+  private static final FieldType<Set<String>> IDS = setOf(TEXT);
 
   /** The files do not name their deployment. */
   private static final CachingCodec<SavedState> FILES = new CachingCodec<>(codec(""));
@@ -116,7 +116,8 @@ public record SavedState(
   public static Optional<SavedState> load(BackupStore store, String deployment) {
     String key = ROOT + deployment + SUFFIX;
     try {
-      return store.get(key).map(FILES::decode).map(state -> state.withDeployment(deployment));
+      return StoredRecords.read(store, key, FILES::decode)
+          .map(state -> state.withDeployment(deployment));
     } catch (UnreadableRecordException e) {
       throw new BackupException(
           "Cannot read %s: %s. Replace it, or remove it to do without its settings and keys."
@@ -138,12 +139,14 @@ public record SavedState(
   }
 
   /**
-   * Checks that this server can decrypt the store's states. Call this before starting a backup, an
-   * archive or a state, which would otherwise be written under a wrong key or none.
+   * Checks that this server can read the store's states. Call this before starting a backup, an
+   * archive or a state, which would otherwise be written under a wrong key or none, or into another
+   * build's store.
    *
-   * @throws BackupException retryable, if a key is missing or the store fails
+   * @throws BackupException retryable, if a key is missing, a state has another format, or the
+   *     store fails
    */
-  public static void requireKeys(BackupStore store) {
+  public static void requireReadable(BackupStore store) {
     deployments(store).forEach(deployment -> loadIntact(store, deployment));
   }
 
@@ -185,12 +188,9 @@ public record SavedState(
                 fields.required("time", ISO_TIME, SavedState::time),
                 fields.required("tables", listOf(objectOf(Table.LAYOUT)), SavedState::tables),
                 fields.required("keys", mapOf(TEXT), SavedState::keys),
-                fields.withDefault("revoked", IDS, SavedState::revoked, Set.of()),
-                fields.withDefault(
-                    "abandonedTimelines", IDS, SavedState::abandonedTimelines, Set.of()),
-                fields.withDefault(
-                    "supersededTimelines", IDS, SavedState::supersededTimelines, Set.of()),
-                fields.withDefault(
-                    "declarations", mapOf(TEXT), SavedState::declarations, Map.of())));
+                fields.required("revoked", IDS, SavedState::revoked),
+                fields.required("abandonedTimelines", IDS, SavedState::abandonedTimelines),
+                fields.required("supersededTimelines", IDS, SavedState::supersededTimelines),
+                fields.required("declarations", mapOf(TEXT), SavedState::declarations)));
   }
 }

@@ -87,7 +87,7 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   private Map<TableId, Instant> latestBackups() {
     return service.maintenance().catalog().list().stream()
         .map(BackupCatalog.Backup::info)
-        .filter(info -> info.origin() != null)
+        .filter(info -> info.origin() != null && !info.isSystem())
         .map(RestoreSource.Backup::new)
         .sorted(RestoreSource.ORDER)
         .collect(

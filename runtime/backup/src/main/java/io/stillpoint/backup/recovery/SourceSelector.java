@@ -6,7 +6,6 @@ import io.stillpoint.backup.admin.DisasterRecovery;
 import io.stillpoint.backup.continuous.Listing;
 import io.stillpoint.backup.continuous.Resolver;
 import io.stillpoint.backup.continuous.RestoreSource;
-import io.stillpoint.backup.files.Position;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
@@ -238,29 +237,25 @@ final class SourceSelector {
   /** Returns whether a source may be of a table that took the name in another deployment later. */
   private boolean mayBeOfSuccessor(RestoreSource source, List<RestoreSource> atLoss) {
     boolean sameTable = !Resolver.ofTable(atLoss, source.table().id()).isEmpty();
-    boolean sameDeployment = source.deployment().equals(state().map(SavedState::deployment));
-    if (sameTable || sameDeployment) {
+
+    if (sameTable || isOfSelectedDeployment(source)) {
       return false;
     }
-    if (source.position() == null) {
-      // An earlier version wrote this source. The clock only decides whether to ask the operator.
-      return atLoss.stream()
-          .allMatch(each -> source.table().created().isAfter(each.table().created()));
-    }
+
     return isOwn(source) || atLoss.stream().allMatch(each -> each.era() < source.era());
   }
 
   private boolean isOfSelectedDeployment(RestoreSource source) {
-    return state != null && source.deployment().equals(Optional.of(state.deployment()));
+    return state != null && source.deployment().equals(state.deployment());
   }
 
   private boolean isOwn(RestoreSource source) {
-    return source.deployment().equals(Optional.of(deployments.ownId()));
+    return source.deployment().equals(deployments.ownId());
   }
 
   private boolean beganAfterSave(RestoreSource source) {
-    Position position = source.position();
-    return state != null && position != null && position.follows(state);
+
+    return state != null && source.position().follows(state);
   }
 
   private static List<RestoreSource> withData(List<RestoreSource> sources) {
@@ -298,8 +293,8 @@ final class SourceSelector {
 
   /** Returns whether a source's database was rolled back or replaced after it had been read. */
   boolean predatesRollback(RestoreSource source) {
-    Position position = source.position();
-    return position != null && supersededTimelines.contains(position.timeline());
+
+    return supersededTimelines.contains(source.position().timeline());
   }
 
   /** Returns whether a source's table has archives of several histories. */

@@ -114,7 +114,7 @@ public final class StateSaver {
     String deployment = service.deployment();
     Optional<SavedState> previous = SavedState.loadIntact(store, deployment);
     if (previous.isEmpty()) {
-      SavedState.requireKeys(store);
+      SavedState.requireReadable(store);
     }
     new StoreOwner(host).renew(store, deployment);
     // After a recovery, the state may be the only record of a revocation.

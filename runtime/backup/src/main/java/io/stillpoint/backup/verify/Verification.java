@@ -6,7 +6,6 @@ import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.listOf;
-import static io.stillpoint.engine.codec.FieldType.wrappedIn;
 
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.codec.Layout;
@@ -43,7 +42,7 @@ public record Verification(
               fields.required("items", LONG, Verification::items),
               fields.required("mismatches", LONG, Verification::mismatches),
               fields.required("repaired", LONG, Verification::repaired),
-              fields.required("findings", listOf(wrappedIn("text", TEXT)), Verification::findings));
+              fields.required("findings", listOf(TEXT), Verification::findings));
 
   public static final RecordCodec<Verification> CODEC = RecordCodec.json("verification", LAYOUT);
 

@@ -10,6 +10,6 @@ class OwnerTokenGoldenTest {
 
   @Test
   void token() {
-    assertSameBytes("owner-token.txt", new StoreOwner.Token(7, "n1"), StoreOwner.Token.CODEC);
+    assertSameBytes("owner-token.json", new StoreOwner.Token(7, "n1"), StoreOwner.Token.CODEC);
   }
 }

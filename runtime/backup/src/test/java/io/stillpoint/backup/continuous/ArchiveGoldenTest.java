@@ -2,7 +2,6 @@ package io.stillpoint.backup.continuous;
 
 import static io.stillpoint.engine.codec.Golden.KEY;
 import static io.stillpoint.engine.codec.Golden.TABLE;
-import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
@@ -42,10 +41,6 @@ class ArchiveGoldenTest {
   @Test
   void manifest() {
     assertSameFields("archive-manifest.json", ARCHIVE, Archive.CODEC);
-    assertReads(
-        "archive-manifest.earlier.json",
-        new Archive("a1", 4, TABLE, day(5), CYCLES, null, ClockFaults.NONE),
-        Archive.CODEC::decode);
   }
 
   @Test
@@ -65,7 +60,7 @@ class ArchiveGoldenTest {
   @Test
   void pointInTime() {
     assertSameBytes(
-        "archive-time.txt", new ArchiveTime(day(2), ARCHIVE.folder()), ArchiveTime.CODEC);
+        "archive-time.json", new ArchiveTime(day(2), ARCHIVE.folder()), ArchiveTime.CODEC);
   }
 
   @Test

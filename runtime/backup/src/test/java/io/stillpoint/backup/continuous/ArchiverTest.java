@@ -186,6 +186,39 @@ class ArchiverTest {
     assertRestores(archive());
   }
 
+  @Test
+  void storesKeyOfDeletedItem() {
+    archive();
+    write(7, "doomed");
+    write(7, null);
+    Archive archive = archive().archive();
+
+    BackupStore store = stores.store();
+    assertEquals(
+        List.of("", "{\"k\":{\"N\":\"7\"}}"),
+        archive.newest().log().files(store, archive.folder()).stream()
+            .flatMap(file -> file.read(store).stream())
+            .map(version -> version.deletedKey().utf8())
+            .toList());
+  }
+
+  @Test
+  @Tag("RT-12")
+  void keepsExpiredArchiveOfAnotherFormat() {
+    write(1, "kept");
+    String key = archive().archive().folder() + Archive.MANIFEST;
+    BackupStore store = stores.store();
+    store.put(
+        key,
+        Bytes.utf8(store.get(key).orElseThrow().utf8().replace("\"format\":2", "\"format\":1")));
+    List<BackupStore.StoredObject> files = store.list(Archive.ROOT);
+    Instant muchLater = clock.instant().plus(Duration.ofDays(100));
+
+    assertThrows(BackupException.class, () -> ArchiveCleaner.clean(store, Set.of(), muchLater));
+
+    assertEquals(files, store.list(Archive.ROOT));
+  }
+
   /** A Cassandra replica that missed the deletes brings the outbox entries back. */
   @Test
   void ignoresRecordsRevivedAfterLogIsTrimmed() {
@@ -341,7 +374,9 @@ class ArchiverTest {
     try (LatestVersions versions = new LatestVersions(150_000)) {
       for (int i = 0; i < 150_000; i++) {
         versions.add(
-            i, new ItemVersion(0, digests.get(i % 1_000), Bytes.utf8(i % 3 == 0 ? "" : "{}")));
+            i,
+            new ItemVersion(
+                0, digests.get(i % 1_000), Bytes.utf8(i % 3 == 0 ? "" : "{}"), Bytes.EMPTY));
       }
       assertEquals(
           List.of(true, true, false),

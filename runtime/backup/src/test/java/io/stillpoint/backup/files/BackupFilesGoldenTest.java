@@ -3,7 +3,6 @@ package io.stillpoint.backup.files;
 import static io.stillpoint.engine.codec.Golden.ACCOUNT;
 import static io.stillpoint.engine.codec.Golden.TABLE;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
-import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
 
@@ -48,7 +47,7 @@ class BackupFilesGoldenTest {
         Manifest::decode,
         Manifest::encode);
     assertSameFields(
-        "backup-manifest.earlier.json",
+        "backup-manifest.export.json",
         new Manifest(info(null), FILES),
         Manifest::decode,
         Manifest::encode);
@@ -62,25 +61,16 @@ class BackupFilesGoldenTest {
             new SavedState.Table(TABLE_ID, ACCOUNT, "Music", "left", null));
     Map<String, String> keys = Map.of("app", "row1", "ops", "row2");
     assertSameFields(
-        "saved-state.declarations.json",
+        "saved-state.json",
         new SavedState(
             "d1",
             day(1),
-            List.of(),
-            Map.of(),
-            Set.of(),
-            Set.of(),
-            Set.of(),
+            tables,
+            keys,
+            Set.of("AK1", "AK2"),
+            Set.of("t1"),
+            Set.of("t2"),
             Map.of("instance/main", "instance main of com.acme: host=db")),
         SavedState.codec("d1"));
-    assertReads(
-        "saved-state.json",
-        new SavedState(
-            "d1", day(1), tables, keys, Set.of("AK1", "AK2"), Set.of("t1"), Set.of("t2"), Map.of()),
-        SavedState.codec("d1")::decode);
-    assertReads(
-        "saved-state.earlier.json",
-        new SavedState("d1", day(1), tables, keys, Set.of(), Set.of(), Set.of(), Map.of()),
-        SavedState.codec("d1")::decode);
   }
 }

@@ -61,7 +61,8 @@ final class BackupMutants {
                 "recovers deleted tables",
                 TESTS + "DisasterRecoveryTest#restoresLatestStateOfEachTable",
                 "BKP-8/plan")
-            .edit("backup/recovery/SourceSelector.java", "position.follows(state)", "true"),
+            .edit(
+                "backup/recovery/SourceSelector.java", "source.position().follows(state)", "true"),
         Mutant.ofEngine(
                 "restores from the archive of a stray database",
                 TESTS + "LatestDataTest#leavesArchiveOfStrayDumpOnceRightDatabaseIsBack",

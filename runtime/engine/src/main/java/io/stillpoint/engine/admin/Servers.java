@@ -3,7 +3,6 @@ package io.stillpoint.engine.admin;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -28,11 +27,9 @@ public interface Servers {
    * @param host the name of the machine
    * @param address the URL on which the endpoint listens; empty if it does not
    * @param bundles the version of each bundle, by symbolic name
-   * @param findings the health checks that are not OK, with their details
    * @param masterKeys the fingerprints of the master keys that the server can read
    * @param lastContact by that server's clock
    * @param self whether this is the server that answers
-   * @param activity empty if the server's version does not report it
    */
   record Summary(
       String id,
@@ -41,11 +38,10 @@ public interface Servers {
       String version,
       Map<String, String> bundles,
       Status health,
-      List<String> findings,
       List<String> masterKeys,
       Instant lastContact,
       boolean self,
-      Optional<Activity> activity) {
+      Activity activity) {
 
     /** Returns whether the server has stopped reporting without shutting down. */
     public boolean isUnreachable() {

@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * Admits an instance only if its database is the one that this server expects (OPS-5):
  *
  * <ul>
+ *   <li>No {@linkplain FormatCheck earlier build} has written it.
  *   <li>The home instance has the metadata store whose ID is in the server's {@link IdentityFile}.
  *       This rule needs a data folder, and applies once there is data to lose.
  *   <li>Every instance belongs to the {@linkplain ClusterIdentity same cluster}.
@@ -123,6 +124,11 @@ public final class InstanceIdentities {
     InstanceProperties instance = lease.properties();
     if (mustWaitForHome(instance.name())) {
       throw unverified(registry.home());
+    }
+    Optional<String> outdated = FormatCheck.refusal(instance.name(), lease.service(), deadline);
+    if (outdated.isPresent()) {
+      backends.admission().reject(lease, outdated.get());
+      return;
     }
     if (folder != null && !locateStore(lease, deadline)) {
       return;
@@ -225,7 +231,8 @@ public final class InstanceIdentities {
       @Nullable CoordinationStore store,
       Deadline deadline) {
     boolean home = registry.isHome(instance);
-    return membershipProblem(home, instance, location, storage, store, deadline)
+    return FormatCheck.refusal(instance, storage, deadline)
+        .or(() -> membershipProblem(home, instance, location, storage, store, deadline))
         .or(() -> timelineProblem(instance, location, storage, deadline));
   }
 
@@ -249,7 +256,7 @@ public final class InstanceIdentities {
     if (unreadable.isPresent()) {
       return unreadable;
     } else if (folder != null && home) {
-      Optional<String> problem = storeProblem(instance, location, storage, store, deadline);
+      Optional<String> problem = storeProblem(instance, location, store, deadline);
       if (problem.isPresent()) {
         return problem;
       }
@@ -267,25 +274,13 @@ public final class InstanceIdentities {
   }
 
   private Optional<String> storeProblem(
-      String home,
-      String location,
-      StorageEngine storage,
-      @Nullable CoordinationStore store,
-      Deadline deadline) {
+      String home, String location, @Nullable CoordinationStore store, Deadline deadline) {
     IdentityFile bound = boundHome().orElse(null);
     if (bound == null) {
       return Optional.empty();
     }
     requireNonNull(store, "the home instance has no metadata store");
-    boolean same =
-        storeId(store, deadline)
-            .map(id -> holds(store, bound.store(), deadline))
-            // A backup from before stores had IDs.
-            .orElseGet(
-                () ->
-                    bound.instance().equals(home)
-                        && hasTables(store, deadline)
-                        && storage.join(bound.cluster(), deadline).equals(bound.cluster()));
+    boolean same = holds(store, bound.store(), deadline);
     String finding =
         bound.instance().equals(home)
             ? (location.isEmpty() ? "its database" : location) + " does not hold it"

@@ -46,9 +46,8 @@ record MoveMarker(State state, String peer, String peerStore, long revision) {
   }
 
   private static RecordCodec<MoveMarker> codec(long revision) {
-    return RecordCodec.positional(
+    return RecordCodec.json(
         "move marker",
-        " ",
         fields ->
             new MoveMarker(
                 fields.required("state", enumOf(State.class), MoveMarker::state),

@@ -58,23 +58,19 @@ public final class ServerRegistry {
    * What a server says about itself.
    *
    * @param contact by that server's clock
-   * @param instances null if the server's version does not report them
+   * @param instances by name, or by {@link #ANY_OTHER}
    * @param details the fields that only people read
    */
   public record Report(
-      String id, Instant contact, @Nullable Map<String, Reach> instances, ServerDetails details) {
-    /** Assumes that a server that does not report its instances serves them all. */
+      String id, Instant contact, Map<String, Reach> instances, ServerDetails details) {
+
     public Reach reach(String instance) {
-      return instances == null
-          ? Reach.SERVING
-          : instances.getOrDefault(instance, instances.getOrDefault(ANY_OTHER, Reach.NONE));
+      return instances.getOrDefault(instance, instances.getOrDefault(ANY_OTHER, Reach.NONE));
     }
 
     /** Returns the instances that the server is known to serve. */
     public List<String> serving() {
-      return instances == null
-          ? List.of()
-          : instances.keySet().stream().filter(name -> reach(name) == Reach.SERVING).toList();
+      return instances.keySet().stream().filter(name -> reach(name) == Reach.SERVING).toList();
     }
   }
 
@@ -208,13 +204,13 @@ public final class ServerRegistry {
 
   /** Returns the codec of a server's report. The ID is the key of its row. */
   static RecordCodec<Report> codec(String id) {
-    return RecordCodec.item(
+    return RecordCodec.json(
         "server report",
         fields ->
             new Report(
                 id,
                 fields.required("contact", EPOCH_MILLIS, Report::contact),
-                fields.optional("instances", mapOf(enumOf(Reach.class)), Report::instances),
+                fields.required("instances", mapOf(enumOf(Reach.class)), Report::instances),
                 fields.inline(ServerDetails.LAYOUT, Report::details)));
   }
 }

@@ -12,12 +12,10 @@ import static io.stillpoint.engine.codec.FieldType.objectOf;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.SwapPhase;
-import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -45,46 +43,27 @@ public record SwapRecord(
     String problem,
     String waitReason,
     long revision) {
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
-  /** Version 0.1 stored one table per record, with the member's attributes at the top level. */
-  private static final int SINGLE_TABLE_FORMAT = 1;
-
-  /** The state of a swap. Operators see the constant names; the stored names are fixed. */
+  /** The state of a swap. The constant names are stored, and operators see them. */
   public enum State {
     /** The table is being moved to the target. */
-    MOVING("SWITCH"),
+    MOVING,
     /**
      * Cutover is complete. The old copy stays as of cutover, and the serving copy captures dirty
      * keys so that {@code swap:back} can catch the old copy up.
      */
-    CUT_OVER("HOLD"),
+    CUT_OVER,
     /** The move is being canceled. Tables that have already cut over move back. */
-    ABORTING("ABORT"),
+    ABORTING,
     /** The old copy is being deleted. */
-    FINISHING("FINISH"),
+    FINISHING,
     /** The swap and its cleanup are complete. */
-    ENDED("ENDED");
-
-    private static final FieldType<State> STORED =
-        TEXT.as("a swap state", State::decode, state -> state.storedName);
-
-    private final String storedName;
-
-    State(String storedName) {
-      this.storedName = storedName;
-    }
+    ENDED;
 
     /** Returns whether a swap in this state needs no job. */
     public boolean isSettled() {
       return this == CUT_OVER || this == ENDED;
-    }
-
-    private static State decode(String name) {
-      return Arrays.stream(values())
-          .filter(state -> state.storedName.equals(name))
-          .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException("Unknown swap state " + name));
     }
   }
 
@@ -102,11 +81,10 @@ public record SwapRecord(
             new Member(
                 fields.required("name", TEXT, Member::name),
                 fields.required("table", TABLE_ID, Member::table),
-                fields.required("from", TEXT, Member::source),
-                fields.required("to", TEXT, Member::target),
-                fields.withDefault(
-                    "phase", enumOf(SwapPhase.class), Member::phase, SwapPhase.PENDING),
-                fields.withDefault("progress", BINARY, Member::progress, Bytes.EMPTY));
+                fields.required("source", TEXT, Member::source),
+                fields.required("target", TEXT, Member::target),
+                fields.required("phase", enumOf(SwapPhase.class), Member::phase),
+                fields.required("progress", BINARY, Member::progress));
 
     public Member with(SwapPhase newPhase, Bytes newProgress) {
       return new Member(name, table, source, target, newPhase, newProgress);
@@ -186,23 +164,20 @@ public record SwapRecord(
   }
 
   private static RecordCodec<SwapRecord> codec(long revision) {
-    return RecordCodec.item(
+    return RecordCodec.json(
         "swap record",
         fields -> {
-          int format = fields.format("format", FORMAT);
+          fields.format("format", FORMAT);
           return new SwapRecord(
               fields.required("id", TEXT, SwapRecord::id),
               fields.required("account", TEXT, SwapRecord::account),
-              format == SINGLE_TABLE_FORMAT
-                  ? List.of(fields.inline(Member.LAYOUT, SwapRecord::currentMember))
-                  : fields.required(
-                      "members", listOf(objectOf(Member.LAYOUT)), SwapRecord::members),
-              fields.required("wish", State.STORED, SwapRecord::state),
-              fields.required("switches", LONG, SwapRecord::cutovers),
-              fields.required("began", EPOCH_MILLIS, SwapRecord::startedAt),
+              fields.required("members", listOf(objectOf(Member.LAYOUT)), SwapRecord::members),
+              fields.required("state", enumOf(State.class), SwapRecord::state),
+              fields.required("cutovers", LONG, SwapRecord::cutovers),
+              fields.required("started", EPOCH_MILLIS, SwapRecord::startedAt),
               fields.required("changed", EPOCH_MILLIS, SwapRecord::changedAt),
               fields.required("problem", TEXT, SwapRecord::problem),
-              fields.withDefault("waitReason", TEXT, SwapRecord::waitReason, ""),
+              fields.required("waitReason", TEXT, SwapRecord::waitReason),
               revision);
         });
   }

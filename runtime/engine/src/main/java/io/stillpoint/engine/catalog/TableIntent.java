@@ -1,8 +1,8 @@
 package io.stillpoint.engine.catalog;
 
-import static io.stillpoint.engine.codec.FieldType.BINARY;
 import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
 import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TABLE_DEFINITION;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -72,10 +72,11 @@ public record TableIntent(
    */
   public record Update(String operation, Json.Obj request, long revision) {
     private static final FieldType<Json.Obj> REQUEST =
-        BINARY.as(
+        TEXT.as(
             "a JSON object",
-            json -> JsonFields.parse(json).object(),
-            request -> new JsonWriter().object().members(request.members()).endObject().toBytes());
+            json -> JsonFields.parse(Bytes.utf8(json)).object(),
+            request ->
+                new JsonWriter().object().members(request.members()).endObject().toBytes().utf8());
 
     private static final Layout<Update> LAYOUT =
         fields ->
@@ -149,14 +150,13 @@ public record TableIntent(
   }
 
   private static RecordCodec<TableIntent> codec(String key, Kind kind) {
-    return RecordCodec.item(
+    return RecordCodec.json(
         "table intent",
         fields ->
             new TableIntent(
                 key,
                 kind,
-                fields.required(
-                    "document", FieldType.tableDefinition(BINARY), TableIntent::definition),
+                fields.required("document", TABLE_DEFINITION, TableIntent::definition),
                 fields.required("instance", TEXT, TableIntent::instance),
                 fields.required("due", EPOCH_MILLIS, TableIntent::due),
                 kind == Kind.UPDATE ? fields.inline(Update.LAYOUT, TableIntent::update) : null));

@@ -11,7 +11,7 @@ import io.stillpoint.engine.codec.UnreadableRecordException;
 import java.util.Objects;
 
 /**
- * A row of the name registry, stored as a DynamoDB item in canonical JSON.
+ * A row of the name registry.
  *
  * @param table the table ID
  * @param instance the backend instance that holds the table
@@ -25,7 +25,7 @@ public record TableRegistration(
     String instance,
     long cutoverNumber,
     long revision) {
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
 
   public TableRegistration {
     Objects.requireNonNull(account, "account");
@@ -49,7 +49,7 @@ public record TableRegistration(
   }
 
   private static RecordCodec<TableRegistration> codec(long revision) {
-    return RecordCodec.item(
+    return RecordCodec.json(
         "table registration",
         fields -> {
           fields.format("format", FORMAT);
@@ -58,7 +58,7 @@ public record TableRegistration(
               fields.required("name", TEXT, TableRegistration::name),
               fields.required("table", TABLE_ID, TableRegistration::table),
               fields.required("instance", TEXT, TableRegistration::instance),
-              fields.withDefault("generation", LONG, TableRegistration::cutoverNumber, 0L),
+              fields.required("cutoverNumber", LONG, TableRegistration::cutoverNumber),
               revision);
         });
   }

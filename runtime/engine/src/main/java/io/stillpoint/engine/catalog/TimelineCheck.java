@@ -135,7 +135,7 @@ final class TimelineCheck {
         : pending("Its database has changed, and the metadata store is unavailable.");
   }
 
-  /** Handles a new instance, a new metadata store, and data from a version without stamps. */
+  /** Handles a new instance, a new metadata store, and a database that could not be stamped yet. */
   private Verdict verifyUnregistered() {
     InstanceRecord last = witness.get().orElse(null);
     if (last != null) {

@@ -24,15 +24,14 @@ public record Chunk(long number, Bytes value) {
   /** A chunk ends with the record that reaches this size. */
   static final int TARGET_BYTES = 128 << 10;
 
-  /** The nonce before the first chunk, and that of a chunk in the format without nonces. */
+  /** The nonce before the first chunk. */
   public static final int NO_NONCE = 0;
 
-  /** Sequence numbers have eight digits for a nonce. */
-  private static final int NONCE_LIMIT = 100_000_000;
+  /** Sequence numbers have seven digits for a nonce. */
+  private static final int NONCE_LIMIT = 10_000_000;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private static final byte FORMAT_WITHOUT_NONCES = 1;
   private static final byte FORMAT = 2;
   private static final int NONCE_OFFSET = 1 + Long.BYTES;
   private static final int HEADER_LENGTH = NONCE_OFFSET + 2 * Integer.BYTES;
@@ -78,17 +77,11 @@ public record Chunk(long number, Bytes value) {
    * Returns the random number that tells this chunk from one that had its number before a rollback.
    */
   public int nonce() {
-    return hasNonces() ? ByteBuffer.wrap(value.array()).getInt(NONCE_OFFSET) : NO_NONCE;
+    return ByteBuffer.wrap(value.array()).getInt(NONCE_OFFSET);
   }
 
   private int previousNonce() {
-    return hasNonces()
-        ? ByteBuffer.wrap(value.array()).getInt(NONCE_OFFSET + Integer.BYTES)
-        : NO_NONCE;
-  }
-
-  private boolean hasNonces() {
-    return value.array()[0] != FORMAT_WITHOUT_NONCES;
+    return ByteBuffer.wrap(value.array()).getInt(NONCE_OFFSET + Integer.BYTES);
   }
 
   /** Returns the bookmark for one of this chunk's positions. */
@@ -103,8 +96,7 @@ public record Chunk(long number, Bytes value) {
 
   /** Decodes the records into a new mutable list. */
   public List<LogRecord> records() {
-    ByteBuffer in =
-        ByteBuffer.wrap(value.array()).position(hasNonces() ? HEADER_LENGTH : NONCE_OFFSET);
+    ByteBuffer in = ByteBuffer.wrap(value.array()).position(HEADER_LENGTH);
     int nonce = nonce();
     List<LogRecord> records = new ArrayList<>();
     while (in.hasRemaining()) {

@@ -1,11 +1,11 @@
 package io.stillpoint.engine.changelog;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.format.table.StreamDefinition;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,13 +39,9 @@ public record LogHead(
     Map<ShardKey, Bookmark> trimmed,
     Expectation expectation) {
   static final EntryKey KEY = new EntryKey(Bytes.utf8("head"), Bytes.EMPTY);
-  private static final byte FORMAT_WITHOUT_MARK = 1;
-  private static final byte FORMAT_WITHOUT_NONCES = 2;
+
   private static final byte FORMAT = 3;
   private static final int TRIMMED_ENTRY_BYTES = 2 * (Long.BYTES + Integer.BYTES);
-
-  /** Stands for the unknown history of a head without a mark, so that it soon gets one. */
-  private static final long UNCOUNTED = Integer.MAX_VALUE;
 
   /**
    * The chunks from {@code start} (inclusive) to {@code end} (exclusive) hold all records of a
@@ -101,17 +97,14 @@ public record LogHead(
       return new LogHead(0, 0, Chunk.NO_NONCE, 0, 0, 0, Map.of(), Map.of(), Expectation.absent());
     }
     ByteBuffer in = ByteBuffer.wrap(entry.value().array());
-    byte format = in.get();
-    if (format < FORMAT_WITHOUT_MARK || format > FORMAT) {
-      throw new InternalException("The change log has the unknown format " + format);
-    }
+    UnsupportedFormatException.check("The change log", in.get(), FORMAT);
     long first = in.getLong();
     long next = in.getLong();
     long time = in.getLong();
-    long mark = format > FORMAT_WITHOUT_MARK ? in.getLong() : 0;
-    long consumed = format > FORMAT_WITHOUT_MARK ? in.getLong() : UNCOUNTED;
-    int nonce = format > FORMAT_WITHOUT_NONCES ? in.getInt() : Chunk.NO_NONCE;
-    int trimmedShards = format > FORMAT_WITHOUT_NONCES ? in.getInt() : 0;
+    long mark = in.getLong();
+    long consumed = in.getLong();
+    int nonce = in.getInt();
+    int trimmedShards = in.getInt();
     Map<ShardKey, Bookmark> trimmed = new HashMap<>();
     for (int i = 0; i < trimmedShards; i++) {
       trimmed.put(new ShardKey(in.getLong(), in.getInt()), new Bookmark(in.getLong(), in.getInt()));

@@ -1,12 +1,12 @@
 package io.stillpoint.engine.codec;
 
 import io.stillpoint.format.item.AttributeValue;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a layout the values of a stored record. */
 final class FieldReader<T> implements Fields<T> {
-  private static final AttributeValue EMPTY = AttributeValue.s("");
 
   private final Function<String, @Nullable AttributeValue> stored;
 
@@ -36,32 +36,14 @@ final class FieldReader<T> implements Fields<T> {
   }
 
   @Override
-  public <V> @Nullable V emptyIfNull(
-      String name, FieldType<V> type, Function<T, @Nullable V> getter) {
-    AttributeValue value = require(name);
-    return value.equals(EMPTY) ? null : type.decodeAt(name, value);
-  }
-
-  @Override
-  public <V> V withDefault(String name, FieldType<V> type, Function<T, V> getter, V fallback) {
-    AttributeValue value = stored.apply(name);
-    return value == null ? fallback : type.decodeAt(name, value);
-  }
-
-  @Override
   public <V> V inline(Layout<V> layout, Function<T, V> getter) {
     return read(layout, stored);
   }
 
   @Override
-  public int format(String name, int newest) {
-    int format = FieldType.INT.decodeAt(name, require(name));
-    if (format < 1 || format > newest) {
-      throw new IllegalArgumentException(
-          "it has format version %s, but this server reads version %s. Use a newer Stillpoint"
-              .formatted(format, newest));
-    }
-    return format;
+  public void format(String name, int number) {
+    UnsupportedFormatException.check(
+        "The record", FieldType.INT.decodeAt(name, require(name)), number);
   }
 
   private AttributeValue require(String name) {

@@ -6,10 +6,12 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.item.AttributeValue;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -42,17 +44,16 @@ public final class FieldType<V> {
   public static final FieldType<Integer> INT =
       LONG.as("a 32-bit integer", Math::toIntExact, Integer::longValue);
 
-  /** An integer as a string of decimal digits. */
-  public static final FieldType<Long> LONG_AS_TEXT =
-      TEXT.as("a 64-bit integer", Long::valueOf, String::valueOf);
+  /** A floating-point number as a string, because its range exceeds that of a stored number. */
+  public static final FieldType<Double> DOUBLE =
+      TEXT.as("a number", Double::valueOf, String::valueOf);
 
-  /** Lines of text as one string. A line that contains a line break is read as two. */
-  public static final FieldType<List<String>> LINES =
-      TEXT.as("text", text -> text.lines().toList(), lines -> String.join("\n", lines));
-
-  /** A binary attribute. Only a {@linkplain RecordCodec#item record stored as an item} has them. */
+  /** Bytes as a string in Base64. */
   public static final FieldType<Bytes> BINARY =
-      stored(AttributeValue.B.class, "binary", AttributeValue.B::value, AttributeValue::b);
+      TEXT.as(
+          "Base64",
+          text -> Bytes.wrap(Base64.getDecoder().decode(text)),
+          bytes -> Base64.getEncoder().encodeToString(bytes.array()));
 
   /** Bytes as a string of hexadecimal digits. */
   public static final FieldType<Bytes> HEX =
@@ -75,7 +76,8 @@ public final class FieldType<V> {
 
   /** A table document as a string. */
   public static final FieldType<TableDefinition> TABLE_DEFINITION =
-      tableDefinition(TEXT.as("a string", Bytes::utf8, Bytes::utf8));
+      new FieldType<>(
+          FieldType::decodeTable, table -> TEXT.encode(TableDocument.encode(table).utf8()));
 
   private final Function<AttributeValue, V> decoder;
   private final Function<V, AttributeValue> encoder;
@@ -121,18 +123,16 @@ public final class FieldType<V> {
         value -> encode(format.apply(value)));
   }
 
-  /** Stores a table document in a field of bytes. An error keeps the document's own reason. */
-  public static FieldType<TableDefinition> tableDefinition(FieldType<Bytes> bytes) {
-    return new FieldType<>(
-        stored -> {
-          Bytes document = bytes.decoder.apply(stored);
-          try {
-            return TableDocument.decode(document);
-          } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new InvalidFieldException("is not a usable table definition: " + e.getMessage());
-          }
-        },
-        definition -> bytes.encode(TableDocument.encode(definition)));
+  /** Decodes a table document. An error keeps the document's own reason. */
+  private static TableDefinition decodeTable(AttributeValue stored) {
+    Bytes document = Bytes.utf8(TEXT.decoder.apply(stored));
+    try {
+      return TableDocument.decode(document);
+    } catch (UnsupportedFormatException e) {
+      throw e;
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw new InvalidFieldException("is not a usable table definition: " + e.getMessage());
+    }
   }
 
   /** Stores the name of a constant. Renaming one therefore changes the stored format. */
@@ -155,11 +155,6 @@ public final class FieldType<V> {
     return new FieldType<>(
         stored -> envelope.decoder.apply(stored).unwrap(layout),
         record -> envelope.encode(Envelope.wrap(layout, record)));
-  }
-
-  /** Stores a value as the only field of a nested object. */
-  public static <V> FieldType<V> wrappedIn(String name, FieldType<V> type) {
-    return objectOf(fields -> fields.required(name, type, value -> value));
   }
 
   public static <V> FieldType<List<V>> listOf(FieldType<V> element) {

@@ -40,19 +40,6 @@ final class FieldWriter<T> implements Fields<T> {
   }
 
   @Override
-  public <V> @Nullable V emptyIfNull(
-      String name, FieldType<V> type, Function<T, @Nullable V> getter) {
-    V value = getter.apply(record);
-    put(name, value == null ? AttributeValue.s("") : type.encode(value));
-    return value;
-  }
-
-  @Override
-  public <V> V withDefault(String name, FieldType<V> type, Function<T, V> getter, V fallback) {
-    return required(name, type, getter);
-  }
-
-  @Override
   public <V> V inline(Layout<V> layout, Function<T, V> getter) {
     V component = getter.apply(record);
     write(layout, component).forEach(this::put);
@@ -60,9 +47,8 @@ final class FieldWriter<T> implements Fields<T> {
   }
 
   @Override
-  public int format(String name, int newest) {
-    put(name, AttributeValue.n(newest));
-    return newest;
+  public void format(String name, int number) {
+    put(name, AttributeValue.n(number));
   }
 
   private void put(String name, AttributeValue value) {

@@ -17,24 +17,12 @@ public sealed interface Fields<T> permits FieldReader, FieldWriter {
   /** Declares a field that is left out if its value is null. */
   <V> @Nullable V optional(String name, FieldType<V> type, Function<T, @Nullable V> getter);
 
-  /** Declares a field that is stored as an empty string if its value is null. */
-  <V> @Nullable V emptyIfNull(String name, FieldType<V> type, Function<T, @Nullable V> getter);
-
-  /**
-   * Declares a field that is always written, but that earlier versions did not write.
-   *
-   * @param fallback the value for their records
-   */
-  <V> V withDefault(String name, FieldType<V> type, Function<T, V> getter, V fallback);
-
   /** Declares a component whose fields are stored among this record's own, without nesting. */
   <V> V inline(Layout<V> layout, Function<T, V> getter);
 
   /**
-   * Declares the format number, and rejects a record with a number outside 1 to {@code newest}.
-   * Declare it first, because the other fields of an unknown format mean nothing.
-   *
-   * @param newest the format that is written
+   * Declares the format number, and rejects a record with any other. Declare it first, because the
+   * other fields of an unknown format mean nothing.
    */
-  int format(String name, int newest);
+  void format(String name, int number);
 }

@@ -1,22 +1,14 @@
 package io.stillpoint.engine.codec;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.format.item.AttributeValue;
-import io.stillpoint.format.item.CanonicalJson;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import io.stillpoint.protocol.error.Throwables;
-import java.util.Iterator;
-import java.util.List;
-import java.util.StringJoiner;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * Encodes and decodes one kind of stored record, whose fields a {@link Layout} declares.
  *
- * <p>A new kind of record uses {@link #json}, or {@link #checksummed} for a file. An existing kind
- * keeps its syntax, because servers of two versions read each other's records during an upgrade.
- * The exception is a migration's checkpoint: its format 2 replaced the flat fields with nested
- * objects. {@code CheckpointFormat} still reads format 1, but earlier builds cannot read format 2.
+ * <p>A record uses {@link #json}, or {@link #checksummed} if it is a file.
  *
  * <p>Each factory takes the name of the kind for error messages, such as "swap record".
  *
@@ -53,51 +45,11 @@ public final class RecordCodec<T> {
         stored -> envelope.decoder.apply(stored).unwrap(layout));
   }
 
-  /** Stores a record as a DynamoDB item in {@link CanonicalJson}. */
-  public static <T> RecordCodec<T> item(String kind, Layout<T> layout) {
-    return new RecordCodec<>(
-        kind,
-        record -> CanonicalJson.encode(FieldWriter.write(layout, record)),
-        stored -> FieldReader.read(layout, CanonicalJson.decodeItem(stored)::get));
-  }
-
-  /**
-   * Stores only the values of a record, in the order of the layout and with a separator between
-   * them. Each must be stored as a string, must not contain the separator, and must not be
-   * {@linkplain Fields#optional left out}.
-   */
-  public static <T> RecordCodec<T> positional(String kind, String separator, Layout<T> layout) {
-    return new RecordCodec<>(
-        kind,
-        record -> Bytes.utf8(join(separator, layout, record)),
-        stored -> split(separator, layout, stored.utf8()));
-  }
-
-  private static <T> String join(String separator, Layout<T> layout, T record) {
-    StringJoiner joined = new StringJoiner(separator);
-    FieldWriter.write(layout, record)
-        .forEach(
-            (name, value) -> {
-              if (!(value instanceof AttributeValue.S text) || text.value().contains(separator)) {
-                throw new IllegalArgumentException(
-                    "The field '" + name + "' must be a string without '" + separator + "'.");
-              }
-              joined.add(text.value());
-            });
-    return joined.toString();
-  }
-
-  private static <T> T split(String separator, Layout<T> layout, String text) {
-    Iterator<String> values = List.of(text.split(Pattern.quote(separator), -1)).iterator();
-    return FieldReader.read(
-        layout, name -> values.hasNext() ? AttributeValue.s(values.next()) : null);
-  }
-
   /**
    * Returns the stored form of a record, which is UTF-8 text.
    *
-   * @throws IllegalArgumentException if the syntax cannot hold a value, such as a string with an
-   *     unpaired surrogate
+   * @throws IllegalArgumentException if JSON cannot hold a value, such as a string with an unpaired
+   *     surrogate
    */
   public Bytes encode(T record) {
     return encoder.apply(record);
@@ -111,6 +63,8 @@ public final class RecordCodec<T> {
   public T decode(Bytes stored) {
     try {
       return decoder.apply(stored);
+    } catch (UnsupportedFormatException e) {
+      throw new UnreadableRecordException(kind, e);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new UnreadableRecordException(kind, Throwables.message(e));
     }

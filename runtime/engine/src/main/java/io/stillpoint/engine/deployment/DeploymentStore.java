@@ -196,10 +196,7 @@ public final class DeploymentStore {
     for (ServerRegistry.Report server :
         metadata.registry().servers().running(TableData.defaultDeadline())) {
       String name = "Server " + server.id() + " on " + server.details().host();
-      if (server.details().activity() == null) {
-        throw new AdminException(
-            name + " has an older version, which cannot follow. Upgrade it first.");
-      } else if (!server.details().masterKeys().contains(signatures.fingerprint())) {
+      if (!server.details().masterKeys().contains(signatures.fingerprint())) {
         throw new AdminException(
             name
                 + " lacks this server's master key. Give it the same keys/master.key or masterKey setting, wait 10 s, and repeat the command.");

@@ -13,7 +13,6 @@ import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,26 +32,21 @@ record JobProgress(
   private static final Layout<Problem> PROBLEM =
       fields ->
           Problem.forOperator(
-              fields.withDefault(
-                  "problemCode",
-                  FieldType.enumOf(Problem.Code.class),
-                  Problem::code,
-                  Problem.Code.FAILURE),
+              fields.required("problemCode", FieldType.enumOf(Problem.Code.class), Problem::code),
               fields
-                  .withDefault(
-                      "problem", BINARY, problem -> Bytes.utf8(problem.operatorText()), Bytes.EMPTY)
+                  .required("problem", BINARY, problem -> Bytes.utf8(problem.operatorText()))
                   .utf8());
 
   private static final Layout<Progress> WORK =
       fields ->
           new Progress(
-              fields.withDefault("done", LONG, Progress::done, 0L),
-              fields.withDefault("total", LONG, Progress::total, 0L),
+              fields.required("done", LONG, Progress::done),
+              fields.required("total", LONG, Progress::total),
               Duration.ofMillis(
-                  fields.withDefault("millis", LONG, work -> work.elapsed().toMillis(), 0L)));
+                  fields.required("millis", LONG, work -> work.elapsed().toMillis())));
 
   private static final RecordCodec<JobProgress> CODEC =
-      RecordCodec.item(
+      RecordCodec.json(
           "job progress",
           fields ->
               new JobProgress(
@@ -62,18 +56,10 @@ record JobProgress(
                   fields.inline(WORK, JobProgress::work),
                   fields.optional("started", EPOCH_MILLIS, JobProgress::startedAt)));
 
-  /** Reads only the field that tells this record from a bare checkpoint. */
-  private static final RecordCodec<Optional<Long>> ADVANCES =
-      RecordCodec.item(
-          "job progress",
-          fields -> Optional.ofNullable(fields.optional("advances", LONG, Optional::orElseThrow)));
-
   static JobProgress of(Job job) {
-    // A new job has no progress, and earlier versions stored a backfill's checkpoint directly.
-    boolean wrapped = !job.progress().isEmpty() && ADVANCES.decode(job.progress()).isPresent();
-    return wrapped
-        ? CODEC.decode(job.progress())
-        : new JobProgress(job.progress(), 0, Problem.NONE, Progress.NONE, null);
+    return job.progress().isEmpty()
+        ? new JobProgress(Bytes.EMPTY, 0, Problem.NONE, Progress.NONE, null)
+        : CODEC.decode(job.progress());
   }
 
   /** Returns this progress with a start time, unless it has one. */

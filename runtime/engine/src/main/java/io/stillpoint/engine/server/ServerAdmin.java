@@ -277,13 +277,10 @@ public final class ServerAdmin implements Servers {
         context.getBundle().getVersion().toString(),
         bundleVersions(),
         health.status(),
-        health.findings().stream()
-            .map(finding -> finding.check() + ": " + finding.detail())
-            .toList(),
         keys.rotation().fingerprints(),
         registry.clock().instant(),
         true,
-        Optional.of(activity(health)));
+        activity(health));
   }
 
   private Activity activity(Health health) {

@@ -7,7 +7,6 @@ import io.stillpoint.engine.catalog.ServerRegistry.Peer;
 import io.stillpoint.engine.catalog.ServerRegistry.Reach;
 import io.stillpoint.engine.catalog.ServerRegistry.Report;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Converts between a server's summary and its report in the metadata store. */
@@ -25,9 +24,8 @@ final class ServerReports {
             server.version(),
             server.bundles(),
             server.health().name(),
-            server.findings(),
             server.masterKeys(),
-            server.activity().orElse(null)));
+            server.activity()));
   }
 
   /** Reads a stored status. One that only a newer server knows is shown as a warning. */
@@ -47,10 +45,9 @@ final class ServerReports {
         details.version(),
         details.bundles(),
         peer.live() ? health(details.health()) : Status.UNREACHABLE,
-        details.findings(),
         details.masterKeys(),
         peer.report().contact(),
         false,
-        Optional.ofNullable(details.activity()));
+        details.activity());
   }
 }

@@ -3,14 +3,16 @@ package io.stillpoint.engine.catalog;
 import static io.stillpoint.engine.codec.Golden.ACCOUNT;
 import static io.stillpoint.engine.codec.Golden.TABLE;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
-import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.SwapPhase;
+import io.stillpoint.engine.admin.Usage;
+import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +23,17 @@ import org.junit.jupiter.api.Test;
 class CatalogGoldenTest {
 
   @Test
+  void tableDocument() {
+    assertSameBytes("table-definition.json", TABLE, TableDocument::decode, TableDocument::encode);
+  }
+
+  @Test
   void tableRegistration() {
     assertSameBytes(
         "table-registration.json",
         new TableRegistration(ACCOUNT, "Music", TABLE_ID, "left", 3, 7),
         stored -> TableRegistration.decode(stored, 7),
         TableRegistration::encode);
-    assertReads(
-        "table-registration.earlier.json",
-        new TableRegistration(ACCOUNT, "Music", TABLE_ID, "left"),
-        stored -> TableRegistration.decode(stored, 0));
   }
 
   @Test
@@ -53,21 +56,6 @@ class CatalogGoldenTest {
             7),
         stored -> SwapRecord.decode(stored, 7),
         SwapRecord::encode);
-    var pending = copying.with(SwapPhase.PENDING, Bytes.EMPTY);
-    assertReads(
-        "swap-record.earlier.json",
-        new SwapRecord(
-            "s1",
-            ACCOUNT,
-            List.of(pending),
-            SwapRecord.State.CUT_OVER,
-            1,
-            day(1),
-            day(2),
-            "why",
-            "",
-            7),
-        stored -> SwapRecord.decode(stored, 7));
   }
 
   @Test
@@ -100,26 +88,23 @@ class CatalogGoldenTest {
             "0.1.0",
             Map.of("a", "1.0", "b", "2.0"),
             "WARN",
-            List.of("one", "two"),
             List.of("k1"),
-            null);
+            new Servers.Activity(
+                List.of(new Servers.Finding("disk", false, "full")),
+                Map.of("default", "1f"),
+                2.5,
+                List.of(new Usage.Traffic(ACCOUNT, "Music", 2.5, 1, 0.5, 0, 0.01)),
+                List.of()));
     assertSameBytes(
         "server-report.json",
         new ServerRegistry.Report("s1", day(1), instances, full),
-        ServerRegistry.codec("s1"));
-    var empty =
-        new ServerDetails(
-            "h", "http://h:8000", "0.1.0", Map.of(), "WARN", List.of(), List.of(), null);
-    assertSameBytes(
-        "server-report.earlier.json",
-        new ServerRegistry.Report("s1", day(1), null, empty),
         ServerRegistry.codec("s1"));
   }
 
   @Test
   void moveMarker() {
     assertSameBytes(
-        "move-marker.txt",
+        "move-marker.json",
         new MoveMarker(MoveMarker.State.LEAVING, "right", "store-2", 7),
         stored -> MoveMarker.decode(new VersionedRow("store", "move", 7, stored)),
         MoveMarker::encode);

@@ -8,10 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.NewTable;
+import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Recovery;
@@ -26,6 +31,8 @@ import io.stillpoint.engine.table.recovery.RecoveryAdmin;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.engine.testing.Waits;
+import io.stillpoint.format.table.SystemTables;
+import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.IdentityFile;
 import java.io.IOException;
@@ -45,6 +52,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Copies and rolls back the databases of running servers. SQLite files stand in for shared
@@ -160,6 +169,37 @@ class TimelinesTest {
     assertEquals(first.history(EXTRA).current(), second.history(EXTRA).current());
     assertTrue(first.backends.isServing(EXTRA));
     assertFalse(first.warns(EXTRA));
+  }
+
+  /** A vendor's backend opens such a database, because only the table documents have changed. */
+  @ParameterizedTest
+  @CsvSource({"local, stamps", "local, Orders", "extra, stamps", "extra, Orders"})
+  @Tag("RT-12")
+  void rejectsDatabaseOfEarlierBuildBeforeAnyWrite(String instance, String name) {
+    Address earlier = new Address("earlier", empty());
+    StorageEngine storage = earlier.database.storage();
+    TableDefinition table = SystemTables.define(name, clock.instant());
+    Bytes document = Bytes.utf8("{\"format\":{\"N\":\"6\"}}");
+    StoredTable stored =
+        storage.create(
+            new NewTable(table.id(), table.account(), name, table.spaces(), document), deadline());
+    Address fresh = new Address("fresh", empty());
+
+    Server server =
+        instance.equals(HOME)
+            ? new Server("new", earlier, fresh, UpdateMode.OVERLAPPING)
+            : new Server("new", fresh, earlier, UpdateMode.OVERLAPPING);
+
+    await(
+        "the server has decided",
+        () ->
+            server.backends.isServing(instance)
+                || server.backends.admission().rejection(instance).isPresent());
+    String reason = server.backends.admission().rejection(instance).orElse("admitted");
+    assertTrue(reason.contains("earlier build of Stillpoint (format 6)"), reason);
+    assertEquals(List.of(stored), storage.tables(deadline()));
+    assertEquals(0, storage.measure(stored.at(), Spaces.ITEMS, deadline()).entries());
+    assertEquals("unjoined", storage.join("unjoined", deadline()));
   }
 
   @Test

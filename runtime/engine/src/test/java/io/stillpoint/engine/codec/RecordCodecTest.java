@@ -3,7 +3,6 @@ package io.stillpoint.engine.codec;
 import static io.stillpoint.engine.codec.FieldType.HEX;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
-import static io.stillpoint.engine.codec.FieldType.LONG_AS_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
@@ -25,9 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecordCodecTest {
   private record Key(Bytes secret, Instant expires, DayOfWeek day) {}
 
-  private record Ring(String name, int size, List<Key> keys) {}
-
-  private record Counter(String name, long value) {}
+  private record Ring(String name, Integer size, List<Key> keys) {}
 
   private static final Layout<Key> KEY =
       fields ->
@@ -41,20 +38,11 @@ class RecordCodecTest {
         fields.format("format", 2);
         return new Ring(
             fields.required("name", TEXT, Ring::name),
-            fields.withDefault("size", INT, Ring::size, 7),
+            fields.optional("size", INT, Ring::size),
             fields.required("keys", listOf(objectOf(KEY)), Ring::keys));
       };
 
   private static final RecordCodec<Ring> JSON = RecordCodec.json("key ring", RING);
-
-  private static final RecordCodec<Counter> POSITIONAL =
-      RecordCodec.positional(
-          "counter",
-          "|",
-          fields ->
-              new Counter(
-                  fields.required("name", TEXT, Counter::name),
-                  fields.required("value", LONG_AS_TEXT, Counter::value)));
 
   private static final Ring SAMPLE =
       new Ring("a", 100, List.of(new Key(Bytes.utf8("k"), null, DayOfWeek.MONDAY)));
@@ -76,10 +64,10 @@ class RecordCodecTest {
   }
 
   @Test
-  void readsEarlierRecordsAndIgnoresUnknownFields() {
+  void ignoresUnknownFields() {
     assertEquals(
-        new Ring("a", 7, List.of()),
-        JSON.decode(json("{'format':1,'later':[{'x':1.5},null],'name':'a','keys':[]}")));
+        new Ring("a", null, List.of()),
+        JSON.decode(json("{'format':2,'later':[{'x':1.5},null],'name':'a','keys':[]}")));
   }
 
   @ParameterizedTest
@@ -107,14 +95,23 @@ class RecordCodecTest {
   @Test
   void rejectsANewerFormatBeforeReadingItsFields() {
     assertEquals(
-        "it has format version 3, but this server reads version 2. Use a newer Stillpoint",
-        failure(JSON, json("{'format':3}")).reason());
+        "The stored key ring has format 3, but this version reads format 2. It has not been changed."
+            + " Use a newer Stillpoint.",
+        failure(JSON, json("{'format':3}")).getMessage());
+  }
+
+  @Test
+  void rejectsAnEarlierFormatBeforeReadingItsFields() {
+    assertEquals(
+        "The stored key ring was written by an earlier build of Stillpoint (format 1), which this"
+            + " version cannot read. It has not been changed. Export its tables with that build,"
+            + " and import them with this one.",
+        failure(JSON, json("{'format':1}")).getMessage());
   }
 
   @Test
   void rejectsEveryTruncationOfEverySyntax() {
-    for (RecordCodec<Ring> codec :
-        List.of(JSON, RecordCodec.item("ring", RING), RecordCodec.checksummed("ring", 1, RING))) {
+    for (RecordCodec<Ring> codec : List.of(JSON, RecordCodec.checksummed("ring", 1, RING))) {
       Bytes stored = codec.encode(SAMPLE);
       assertEquals(SAMPLE, codec.decode(stored));
       for (int length = 0; length < stored.length(); length++) {
@@ -128,13 +125,5 @@ class RecordCodecTest {
     RecordCodec<Ring> codec = RecordCodec.checksummed("key ring", 1, RING);
     Bytes changed = Bytes.utf8(codec.encode(SAMPLE).utf8().replace("MONDAY", "FRIDAY"));
     assertEquals("its checksum does not match", failure(codec, changed).reason());
-  }
-
-  @Test
-  void positionalRecordsNameTheirFieldsAndRefuseTheSeparator() {
-    assertEquals("a|5", POSITIONAL.encode(new Counter("a", 5)).utf8());
-    assertEquals(new Counter("", 5), POSITIONAL.decode(Bytes.utf8("|5|later")));
-    assertEquals("the field 'value' is missing", failure(POSITIONAL, Bytes.utf8("a")).reason());
-    assertThrows(IllegalArgumentException.class, () -> POSITIONAL.encode(new Counter("a|6", 5)));
   }
 }

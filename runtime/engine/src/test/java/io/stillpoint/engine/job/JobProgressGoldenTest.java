@@ -1,6 +1,5 @@
 package io.stillpoint.engine.job;
 
-import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 
@@ -8,7 +7,6 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
-import io.stillpoint.engine.codec.Golden;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,19 +28,5 @@ class JobProgressGoldenTest {
         new JobProgress(Bytes.utf8("c"), 3, waiting, work, day(1)),
         JobProgressGoldenTest::decode,
         JobProgress::encode);
-  }
-
-  @Test
-  void progressOfEarlierVersions() {
-    Problem failure = Problem.forOperator(Problem.Code.FAILURE, "why");
-    assertReads(
-        "job-progress.earlier.json",
-        new JobProgress(Bytes.utf8("c"), 3, failure, Progress.NONE, null),
-        JobProgressGoldenTest::decode);
-    String bare = "backfill-checkpoint.earlier.json";
-    assertReads(
-        bare,
-        new JobProgress(Golden.read(bare), 0, Problem.NONE, Progress.NONE, null),
-        JobProgressGoldenTest::decode);
   }
 }

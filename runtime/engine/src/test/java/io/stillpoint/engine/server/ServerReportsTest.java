@@ -79,16 +79,14 @@ class ServerReportsTest {
         "1.0",
         Map.of("a", "1", "b", "2"),
         Status.WARNING,
-        List.of("disk: full"),
         List.of(),
         contact,
         false,
-        Optional.of(
-            new Servers.Activity(
-                List.of(new Servers.Finding("disk", false, "full")),
-                Map.of("default", "1f"),
-                2.5,
-                List.of(new Usage.Traffic("000000000000", "Music", 2.5, 1, 0.5, 0, 0.01)),
-                List.of())));
+        new Servers.Activity(
+            List.of(new Servers.Finding("disk", false, "full")),
+            Map.of("default", "1f"),
+            2.5,
+            List.of(new Usage.Traffic("000000000000", "Music", 2.5, 1, 0.5, 0, 0.01)),
+            List.of()));
   }
 }

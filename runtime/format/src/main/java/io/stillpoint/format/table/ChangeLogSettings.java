@@ -140,23 +140,19 @@ public record ChangeLogSettings(
   }
 
   private Map<String, AttributeValue> encode() {
-    Map<String, AttributeValue> fields =
-        new HashMap<>(
-            Map.of(
-                "streams",
-                new AttributeValue.L(streams.stream().map(StreamDefinition::encode).toList()),
-                "recoveryId",
-                AttributeValue.n(recoveryId),
-                "recoveryDays",
-                AttributeValue.n(recoveryDays),
-                "floor",
-                AttributeValue.n(floor)));
-    if (!pins.isEmpty()) {
-      Map<String, AttributeValue> tokens = new HashMap<>();
-      pins.forEach((job, token) -> tokens.put(job, AttributeValue.s(token)));
-      fields.put("pins", new AttributeValue.M(tokens));
-    }
-    return fields;
+    Map<String, AttributeValue> tokens = new HashMap<>();
+    pins.forEach((job, token) -> tokens.put(job, AttributeValue.s(token)));
+    return Map.of(
+        "streams",
+        new AttributeValue.L(streams.stream().map(StreamDefinition::encode).toList()),
+        "recoveryId",
+        AttributeValue.n(recoveryId),
+        "recoveryDays",
+        AttributeValue.n(recoveryDays),
+        "floor",
+        AttributeValue.n(floor),
+        "pins",
+        new AttributeValue.M(tokens));
   }
 
   private static ChangeLogSettings decode(DocumentFields fields) {
@@ -167,8 +163,8 @@ public record ChangeLogSettings(
             .toList(),
         fields.number("recoveryId"),
         Math.toIntExact(fields.number("recoveryDays")),
-        fields.has("floor") ? fields.number("floor") : 0,
-        fields.has("pins") ? decodePins(fields.map("pins")) : Map.of());
+        fields.number("floor"),
+        decodePins(fields.map("pins")));
   }
 
   private static Map<String, String> decodePins(DocumentFields pins) {

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record StreamDefinition(
     long id, ViewType viewType, @Nullable Instant disabledAt, int shards, TableTags tags) {
-  /** The number of shards of a stream whose stored definition does not give one. */
-  static final int IMPLIED_SHARDS = 4;
 
   /** How long records and disabled streams stay readable (Developer Guide, "DynamoDB Streams"). */
   public static final Duration RETENTION = Duration.ofHours(24);
@@ -88,7 +86,7 @@ public record StreamDefinition(
         fields.number("id"),
         ViewType.valueOf(fields.text("viewType")),
         disabledAt == 0 ? null : Instant.ofEpochMilli(disabledAt),
-        fields.has("shards") ? Math.toIntExact(fields.number("shards")) : IMPLIED_SHARDS,
-        fields.has("tags") ? TableTags.decode(fields.map("tags")) : TableTags.NONE);
+        Math.toIntExact(fields.number("shards")),
+        TableTags.decode(fields.map("tags")));
   }
 }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a {@link TableDefinition} to and from the document that backends store. The document is
@@ -18,45 +17,13 @@ import org.jspecify.annotations.Nullable;
  * docs/internals/format.md for its attributes.
  */
 public final class TableDocument {
-  /** The format number of a table that is not being swapped. */
-  public static final int FORMAT = 1;
-
-  /**
-   * The format number during a swap. Versions without swap support reject it, which keeps them from
-   * serving an inactive copy.
-   */
-  public static final int SWAP_FORMAT = 2;
-
-  /**
-   * The format number of a table with optional settings or multi-attribute keys. Earlier versions
-   * reject it, because they would ignore both.
-   */
-  public static final int SETTINGS_FORMAT = 3;
-
-  /**
-   * The format number of a table whose change log has a floor. Earlier versions reject it, because
-   * they could write records below the floor, which nobody reads.
-   */
-  public static final int FLOOR_FORMAT = 4;
-
-  /** The format number of a table with a vector index, which earlier versions cannot maintain. */
-  public static final int VECTOR_FORMAT = 5;
-
-  /**
-   * The format number of a table that is DELETING or has a stream with other than four shards.
-   * Earlier versions reject it, because they would accept writes to the former and divide the
-   * latter wrongly.
-   */
-  public static final int SHARDS_FORMAT = 6;
-
-  /** The format number of a migration's copy, to which earlier versions would accept writes. */
-  public static final int MIGRATION_FORMAT = 7;
+  private static final int FORMAT = 8;
 
   private TableDocument() {}
 
   public static Bytes encode(TableDefinition table) {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
-    item.put("format", AttributeValue.n(format(table)));
+    item.put("format", AttributeValue.n(FORMAT));
     item.put("id", AttributeValue.s(table.id().toString()));
     item.put("account", AttributeValue.s(table.account()));
     item.put("name", AttributeValue.s(table.name()));
@@ -77,51 +44,18 @@ public final class TableDocument {
     if (table.swap() != null) {
       item.put("swap", swap(table.swap()));
     }
-    if (table.swap() != null || !table.lineage().equals(TableLineage.INITIAL)) {
-      item.put("generation", AttributeValue.n(table.lineage().cutoverNumber()));
-      item.put("scanOrderSince", AttributeValue.n(table.lineage().scanOrderSince()));
-    }
-    if (table.lineage().beganInKeyOrder()) {
-      item.put("beganInKeyOrder", new AttributeValue.Bool(true));
-    }
-    if (!table.settings().equals(TableSettings.NONE)) {
-      item.put("settings", new AttributeValue.M(table.settings().stored()));
-    }
+    item.put("lineage", lineage(table.lineage()));
+    item.put("settings", new AttributeValue.M(table.settings().stored()));
     return CanonicalJson.encode(item);
-  }
-
-  /** Returns the oldest format that can express the definition. */
-  private static int format(TableDefinition table) {
-    if (table.isMigrating()) {
-      return MIGRATION_FORMAT;
-    }
-    if (table.status() == TableStatus.DELETING
-        || ChangeLogSettings.of(table).streams().stream()
-            .anyMatch(stream -> stream.shards() != StreamDefinition.IMPLIED_SHARDS)) {
-      return SHARDS_FORMAT;
-    }
-    if (table.indexes().stream().anyMatch(index -> index.vector() != null)) {
-      return VECTOR_FORMAT;
-    }
-    if (ChangeLogSettings.of(table).floor() > 0) {
-      return FLOOR_FORMAT;
-    }
-    if (!table.settings().equals(TableSettings.NONE)
-        || table.indexes().stream().anyMatch(index -> index.key().isMultiAttribute())) {
-      return SETTINGS_FORMAT;
-    }
-    return table.swap() == null ? FORMAT : SWAP_FORMAT;
   }
 
   private static AttributeValue swap(TableSwap swap) {
     Map<String, AttributeValue> item = new LinkedHashMap<>();
     item.put("id", AttributeValue.s(swap.id()));
     item.put("role", AttributeValue.s(swap.role().name()));
-    item.put("generation", AttributeValue.n(swap.cutoverNumber()));
+    item.put("cutoverNumber", AttributeValue.n(swap.cutoverNumber()));
     item.put("peer", AttributeValue.s(swap.peer()));
-    if (swap.pauseDoublings() > 0) {
-      item.put("pauseDoublings", AttributeValue.n(swap.pauseDoublings()));
-    }
+    item.put("pauseDoublings", AttributeValue.n(swap.pauseDoublings()));
     return new AttributeValue.M(item);
   }
 
@@ -129,28 +63,20 @@ public final class TableDocument {
     return new TableSwap(
         item.text("id"),
         TableSwap.Role.valueOf(item.text("role")),
-        item.number("generation"),
+        item.number("cutoverNumber"),
         item.text("peer"),
-        item.has("pauseDoublings") ? (int) item.number("pauseDoublings") : 0);
+        Math.toIntExact(item.number("pauseDoublings")));
   }
 
   /**
    * Decodes a stored document.
    *
-   * @throws IllegalArgumentException if it is malformed or has an unsupported format
+   * @throws UnsupportedFormatException if it has another format
+   * @throws IllegalArgumentException if it is malformed
    */
   public static TableDefinition decode(Bytes document) {
     DocumentFields item = new DocumentFields(CanonicalJson.decodeItem(document));
-    long format = item.number("format");
-    if (format < FORMAT || format > MIGRATION_FORMAT) {
-      throw new IllegalArgumentException(
-          "the table document has format "
-              + format
-              + "; this version reads formats "
-              + FORMAT
-              + " to "
-              + MIGRATION_FORMAT);
-    }
+    UnsupportedFormatException.check("The table document", item.number("format"), FORMAT);
     List<IndexDefinition> indexes = new ArrayList<>();
     for (AttributeValue index : item.list("indexes")) {
       indexes.add(index(DocumentFields.of(index)));
@@ -171,20 +97,24 @@ public final class TableDocument {
         Math.toIntExact(item.number("nextSpace")),
         item.has("dueAt") ? Instant.ofEpochMilli(item.number("dueAt")) : null,
         swap,
-        lineage(item, swap),
-        item.has("settings")
-            ? new TableSettings(item.map("settings").values())
-            : TableSettings.NONE);
+        lineage(item.map("lineage")),
+        new TableSettings(item.map("settings").values()));
   }
 
-  private static TableLineage lineage(DocumentFields item, @Nullable TableSwap swap) {
-    if (item.has("generation")) {
-      return new TableLineage(
-          item.number("generation"), item.number("scanOrderSince"), item.has("beganInKeyOrder"));
-    }
-    // Version 0.1 stored a cutover number only as part of the swap state.
-    return TableLineage.INITIAL.withCutoverNumber(
-        swap != null && swap.serves() ? swap.cutoverNumber() : 0);
+  private static AttributeValue lineage(TableLineage lineage) {
+    return new AttributeValue.M(
+        Map.of(
+            "cutoverNumber",
+            AttributeValue.n(lineage.cutoverNumber()),
+            "scanOrderSince",
+            AttributeValue.n(lineage.scanOrderSince()),
+            "beganInKeyOrder",
+            AttributeValue.bool(lineage.beganInKeyOrder())));
+  }
+
+  private static TableLineage lineage(DocumentFields item) {
+    return new TableLineage(
+        item.number("cutoverNumber"), item.number("scanOrderSince"), item.bool("beganInKeyOrder"));
   }
 
   private static AttributeValue index(IndexDefinition index) {

@@ -64,25 +64,33 @@ class TableDocumentTest {
     assertEquals(settled, TableDocument.decode(TableDocument.encode(settled)));
   }
 
-  /** A version without swap support must not serve an inactive copy. */
   @Test
-  void usesNewerFormatDuringSwap() {
+  void roundTripsSwapState() {
     for (TableSwap.Role role : TableSwap.Role.values()) {
       TableDefinition swapped = table.withSwap(new TableSwap("7d1c", role, 3, "pg"));
       Bytes document = TableDocument.encode(swapped);
       assertEquals(swapped, TableDocument.decode(document));
       String text = document.utf8();
-      assertTrue(text.contains("\"format\":{\"N\":\"2\"}"), text);
+
       assertTrue(
           text.contains(
-              "\"swap\":{\"M\":{\"generation\":{\"N\":\"3\"},\"id\":{\"S\":\"7d1c\"},"
-                  + "\"peer\":{\"S\":\"pg\"},\"role\":{\"S\":\""
+              "\"swap\":{\"M\":{\"cutoverNumber\":{\"N\":\"3\"},\"id\":{\"S\":\"7d1c\"},"
+                  + "\"pauseDoublings\":{\"N\":\"0\"},\"peer\":{\"S\":\"pg\"},\"role\":{\"S\":\""
                   + role
                   + "\"}}}"),
           text);
       assertEquals(table, swapped.withSwap(null));
     }
-    assertTrue(TableDocument.encode(table).utf8().contains("\"format\":{\"N\":\"1\"}"));
+  }
+
+  @Test
+  void rejectsTheFormatsOfEarlierBuilds() {
+    for (int format = 1; format <= 7; format++) {
+      Bytes earlier = Bytes.utf8("{\"format\":{\"N\":\"" + format + "\"}}");
+      assertTrue(
+          assertThrows(UnsupportedFormatException.class, () -> TableDocument.decode(earlier))
+              .isEarlier());
+    }
   }
 
   @Test
@@ -91,7 +99,7 @@ class TableDocumentTest {
         Bytes.utf8(
             TableDocument.encode(table)
                 .utf8()
-                .replace("\"format\":{\"N\":\"1\"}", "\"format\":{\"N\":\"99\"}"));
+                .replace("\"format\":{\"N\":\"8\"}", "\"format\":{\"N\":\"99\"}"));
     Exception thrown =
         assertThrows(IllegalArgumentException.class, () -> TableDocument.decode(newer));
     assertTrue(thrown.getMessage().contains("format 99"), thrown.getMessage());

@@ -19,7 +19,7 @@ public record ShardIterator(StreamRef stream, int shard, long position, int nonc
   public static final Duration LIFETIME = Duration.ofMinutes(15);
 
   private static final Pattern FORMAT =
-      Pattern.compile("(arn:[^|]+)\\|1\\|(\\d)-(\\d{1,18})-(\\d{1,15})(?:-(\\d{1,8}))?-\\w+");
+      Pattern.compile("(arn:[^|]+)\\|2\\|(\\d)-(\\d{1,18})-(\\d{1,15})-(\\d{1,7})-\\w+");
 
   static ShardIterator parse(String text) {
     Matcher parts = FORMAT.matcher(text);
@@ -29,7 +29,7 @@ public record ShardIterator(StreamRef stream, int shard, long position, int nonc
               StreamRef.of(parts.group(1)),
               Integer.parseInt(parts.group(2)),
               Long.parseLong(parts.group(3)),
-              parts.group(5) == null ? 0 : Integer.parseInt(parts.group(5)),
+              Integer.parseInt(parts.group(5)),
               Instant.ofEpochMilli(Long.parseLong(parts.group(4))));
       if (iterator.encode().equals(text)) {
         return iterator;
@@ -41,7 +41,7 @@ public record ShardIterator(StreamRef stream, int shard, long position, int nonc
   /** Returns the text for clients. A checksum keeps a damaged iterator from skipping records. */
   public String encode() {
     String place = shard + "-" + position + "-" + issued.toEpochMilli();
-    String text = stream.arn() + "|1|" + place + (nonce == 0 ? "" : "-" + nonce);
+    String text = stream.arn() + "|2|" + place + "-" + nonce;
     return text + "-" + Bytes.utf8(text).sha256().slice(0, Long.BYTES).hex();
   }
 }

@@ -4,7 +4,6 @@ import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 import static io.stillpoint.engine.codec.FieldType.setOf;
-import static io.stillpoint.engine.codec.FieldType.wrappedIn;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.catalog.timeline.Timeline.Cause;
@@ -30,8 +29,7 @@ public record InstanceRecord(
           fields ->
               new InstanceRecord(
                   fields.required("history", objectOf(History.LAYOUT), InstanceRecord::history),
-                  fields.required(
-                      "addresses", setOf(wrappedIn("address", TEXT)), InstanceRecord::addresses),
+                  fields.required("addresses", setOf(TEXT), InstanceRecord::addresses),
                   fields.required("heartbeats", LONG, InstanceRecord::heartbeats),
                   fields.required("acknowledged", TEXT, InstanceRecord::acknowledged)));
 

@@ -23,7 +23,7 @@ public record Timeline(
       fields ->
           new Timeline(
               fields.required("id", TEXT, Timeline::id),
-              fields.emptyIfNull("parent", TEXT, Timeline::parent),
+              fields.optional("parent", TEXT, Timeline::parent),
               fields.required("branchPoint", LONG, Timeline::branchPoint),
               fields.required("cause", enumOf(Cause.class), Timeline::cause),
               fields.required("started", ISO_TIME, Timeline::started));

@@ -8,7 +8,6 @@ import io.stillpoint.format.table.StreamDefinition;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -17,17 +16,21 @@ import java.util.stream.IntStream;
  * The records of a stream whose partition keys hash to one value. Shards never split and have no
  * parents.
  *
- * <p>A record's SequenceNumber has DynamoDB's maximum of 40 digits: 13 for its time in epoch
- * milliseconds, 15 for its position, 8 for its nonce, the last 3 of the stream's ID, and the
- * shard's number. The nonce keeps it unique after a rollback of the database. The time only makes
- * it higher than the lost numbers, for consumers that compare them. A place without a nonce has a
- * shorter and thus lower number: the stream's ID, 18 digits for the position, and the shard's
- * number.
+ * <p>A SequenceNumber has 38 digits and no leading zero, so it fits an attribute of type N and
+ * sorts alike as a number and as text: 12 digits for the record's time in hundredths of a second,
+ * 15 for its position, 7 for its nonce, the last 3 of the stream's ID, and the shard's number. The
+ * nonce keeps it unique after a rollback of the database. The time only makes it higher than the
+ * lost numbers, for consumers that compare them.
  *
  * @param number from 0; a single digit
  */
 public record Shard(StreamDefinition stream, int number) {
-  private static final long END_OF_TIME = 9_999_999_999_999L;
+  private static final long MICROS_PER_TICK = 10_000;
+
+  /** The times that have 12 digits, from the year 2001 to 2286. */
+  private static final long FIRST_TICK = 100_000_000_000L;
+
+  private static final long LAST_TICK = 999_999_999_999L;
 
   /** The parts of a SequenceNumber that identify a record. */
   record Parsed(long position, int nonce) {}
@@ -54,31 +57,25 @@ public record Shard(StreamDefinition stream, int number) {
 
   /** Returns the SequenceNumber of one of this shard's records. */
   public String sequenceNumber(LogRecord record) {
-    return record.nonce() == Chunk.NO_NONCE
-        ? shortNumber(record.position())
-        : longNumber(
-            TimeUnit.MICROSECONDS.toMillis(record.time()), record.position(), record.nonce());
+    long tick = Math.max(FIRST_TICK, Math.min(LAST_TICK, record.time() / MICROS_PER_TICK));
+    return format(tick, record.position(), record.nonce());
   }
 
   /** Returns a SequenceNumber that is not above that of any record in a span. */
   public String startingNumber(LogHead.Span span) {
-    return shortNumber(Chunk.firstPosition(span.start()));
+    return format(FIRST_TICK, Chunk.firstPosition(span.start()), Chunk.NO_NONCE);
   }
 
   /** Returns a SequenceNumber that is above that of every record in a closed span. */
   public String endingNumber(LogHead.Span span) {
-    return longNumber(END_OF_TIME, Chunk.firstPosition(span.end()), Chunk.NO_NONCE);
+    return format(LAST_TICK, Chunk.firstPosition(span.end()), Chunk.NO_NONCE);
   }
 
-  private String shortNumber(long position) {
-    return stream.id() + padded(position, 18) + number;
+  private String format(long tick, long position, int nonce) {
+    return tick + padded(position, 15) + padded(nonce, 7) + suffix();
   }
 
-  private String longNumber(long millis, long position, int nonce) {
-    return padded(millis, 13) + padded(position, 15) + padded(nonce, 8) + longSuffix();
-  }
-
-  private String longSuffix() {
+  private String suffix() {
     return padded(stream.id() % 1_000, 3) + number;
   }
 
@@ -89,14 +86,10 @@ public record Shard(StreamDefinition stream, int number) {
 
   /** Parses a SequenceNumber of this shard. Returns empty for any other text. */
   Optional<Parsed> parse(String text) {
-    Matcher shortForm = Pattern.compile("0*" + stream.id() + "(\\d{18})" + number).matcher(text);
-    if (shortForm.matches()) {
-      return Optional.of(new Parsed(Long.parseLong(shortForm.group(1)), Chunk.NO_NONCE));
-    }
-    Matcher longForm = Pattern.compile("\\d{13}(\\d{15})(\\d{8})" + longSuffix()).matcher(text);
-    return longForm.matches()
-        ? Optional.of(
-            new Parsed(Long.parseLong(longForm.group(1)), Integer.parseInt(longForm.group(2))))
+
+    Matcher parts = Pattern.compile("\\d{12}(\\d{15})(\\d{7})" + suffix()).matcher(text);
+    return parts.matches()
+        ? Optional.of(new Parsed(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))))
         : Optional.empty();
   }
 }

@@ -229,10 +229,8 @@ public final class StreamReader {
     if (Chunk.numberAt(from.position()) >= span().start()) {
       return new Bookmark(from.position(), from.nonce());
     }
-    // A log without nonces did not record what it trimmed.
     Bookmark lastTrimmed = head.trimmed().get(shard.key());
-    if (from.nonce() == Chunk.NO_NONCE
-        || (lastTrimmed != null && lastTrimmed.position() > from.position())) {
+    if (lastTrimmed != null && lastTrimmed.position() > from.position()) {
       throw trimmed();
     }
     return trimHorizon();

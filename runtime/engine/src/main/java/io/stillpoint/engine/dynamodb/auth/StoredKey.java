@@ -1,9 +1,10 @@
 package io.stillpoint.engine.dynamodb.auth;
 
 import static io.stillpoint.engine.codec.FieldType.HEX;
-import static io.stillpoint.engine.codec.FieldType.LONG_AS_TEXT;
+import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
@@ -14,10 +15,9 @@ import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.time.Instant;
-import java.util.List;
 
 /**
- * An access key as the metadata store holds it, in canonical JSON under the key's name.
+ * An access key as the metadata store holds it, under the key's name.
  *
  * @param id the access key ID
  * @param encryptedSecret the secret under the master key; empty once the key is revoked
@@ -25,16 +25,9 @@ import java.util.List;
  */
 public record StoredKey(
     String id, String account, Grant grant, Instant created, Bytes encryptedSecret, long revision) {
-  private static final int FORMAT = 1;
-
-  private static final FieldType<List<String>> TABLE_PATTERNS =
-      TEXT.as(
-          "a list of tables",
-          text -> text.isEmpty() ? List.of() : List.of(text.split(",", -1)),
-          patterns -> String.join(",", patterns));
-
+  private static final int FORMAT = 2;
   private static final FieldType<Instant> EPOCH_SECONDS =
-      LONG_AS_TEXT.as("a time", Instant::ofEpochSecond, Instant::getEpochSecond);
+      LONG.as("a time", Instant::ofEpochSecond, Instant::getEpochSecond);
 
   public String name() {
     return grant.keyName();
@@ -75,8 +68,8 @@ public record StoredKey(
             new Grant(
                 name,
                 fields.required("role", enumOf(Role.class), Grant::role),
-                fields.required("tables", TABLE_PATTERNS, Grant::tablePatterns));
-    return RecordCodec.item(
+                fields.required("tables", listOf(TEXT), Grant::tablePatterns));
+    return RecordCodec.json(
         "access key",
         fields -> {
           fields.format("format", FORMAT);

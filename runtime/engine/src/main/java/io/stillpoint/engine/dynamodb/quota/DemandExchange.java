@@ -1,8 +1,9 @@
 package io.stillpoint.engine.dynamodb.quota;
 
 import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
 
-import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
@@ -20,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,15 +45,10 @@ final class DemandExchange {
               fields.required("demand", DECIMAL, Report::demand),
               fields.required("fill", DECIMAL, Report::fill));
 
-  /** A row has one line for each limit. */
-  private static final RecordCodec<Map.Entry<String, Report>> LINE =
-      RecordCodec.positional(
+  static final RecordCodec<Map<String, Report>> CODEC =
+      RecordCodec.json(
           "demand report",
-          " ",
-          fields ->
-              Map.entry(
-                  fields.required("limit", TEXT, Map.Entry::getKey),
-                  fields.inline(REPORT, Map.Entry::getValue)));
+          fields -> fields.required("limits", mapOf(objectOf(REPORT)), reports -> reports));
 
   private final NameRegistry registry;
   private final String id = UUID.randomUUID().toString();
@@ -108,8 +103,8 @@ final class DemandExchange {
   private static Map<String, List<Report>> groupByLimit(List<VersionedRow> rows) {
     Map<String, List<Report>> byLimit = new HashMap<>();
     for (VersionedRow row : rows) {
-      for (Map.Entry<String, Report> line : decode(row.value()).entrySet()) {
-        byLimit.computeIfAbsent(line.getKey(), limit -> new ArrayList<>()).add(line.getValue());
+      for (Map.Entry<String, Report> report : CODEC.decode(row.value()).entrySet()) {
+        byLimit.computeIfAbsent(report.getKey(), limit -> new ArrayList<>()).add(report.getValue());
       }
     }
     return byLimit;
@@ -126,23 +121,9 @@ final class DemandExchange {
         store.delete(COLLECTION, id, ownRow.revision(), deadline);
       }
     } else if (ownRow == null) {
-      store.create(COLLECTION, id, encode(reports), deadline);
+      store.create(COLLECTION, id, CODEC.encode(reports), deadline);
     } else {
-      store.update(COLLECTION, id, ownRow.revision(), encode(reports), deadline);
+      store.update(COLLECTION, id, ownRow.revision(), CODEC.encode(reports), deadline);
     }
-  }
-
-  static Bytes encode(Map<String, Report> reports) {
-    return Bytes.utf8(
-        reports.entrySet().stream()
-            .map(report -> LINE.encode(report).utf8() + "\n")
-            .collect(Collectors.joining()));
-  }
-
-  static Map<String, Report> decode(Bytes row) {
-    return row.utf8()
-        .lines()
-        .map(line -> LINE.decode(Bytes.utf8(line)))
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.job.transfer;
 
-import static io.stillpoint.engine.codec.FieldType.LONG_AS_TEXT;
+import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static java.util.Objects.requireNonNull;
 
@@ -34,13 +34,12 @@ public record Watermark(ReadKey key, String run, Entry stored) {
   /** The value of the entry. */
   record Mark(String run, long value) {
     static final RecordCodec<Mark> CODEC =
-        RecordCodec.positional(
+        RecordCodec.json(
             "watermark",
-            "=",
             fields ->
                 new Mark(
                     fields.required("run", TEXT, Mark::run),
-                    fields.required("value", LONG_AS_TEXT, Mark::value)));
+                    fields.required("value", LONG, Mark::value)));
   }
 
   /** Reads the watermark of the named job. Blocks. */

@@ -1,6 +1,6 @@
 package io.stillpoint.engine.table.backfill;
 
-import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
@@ -40,8 +40,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Backfills one index page by page, then marks it ACTIVE.
@@ -84,30 +82,21 @@ final class BackfillJobHandler implements JobHandler {
                 fields.required("index", TEXT, Names::index));
   }
 
-  /**
-   * Identifies the index that a job backfills.
-   *
-   * @param names null if an earlier version has queued the job
-   */
-  record Payload(String instance, TableId table, int space, @Nullable Names names) {
+  /** Identifies the index that a job backfills. */
+  record Payload(String instance, TableId table, int space, Names names) {
     private static final RecordCodec<Payload> CODEC =
-        RecordCodec.item(
+        RecordCodec.json(
             "backfill job",
             fields ->
                 new Payload(
                     fields.required("instance", TEXT, Payload::instance),
                     fields.required("table", TABLE_ID, Payload::table),
                     fields.required("space", INT, Payload::space),
-                    fields.optional("names", FieldType.objectOf(Names.LAYOUT), Payload::names)));
+                    fields.required("names", FieldType.objectOf(Names.LAYOUT), Payload::names)));
 
     Payload {
       Objects.requireNonNull(instance, "instance");
       Objects.requireNonNull(table, "table");
-    }
-
-    /** Returns the names, or else the table's ID in place of its name. */
-    Names shown() {
-      return names != null ? names : new Names("", table.toString(), "");
     }
 
     Bytes encode() {
@@ -122,32 +111,18 @@ final class BackfillJobHandler implements JobHandler {
   /**
    * Where a backfill resumes.
    *
-   * @param watermark null in a checkpoint of version 0.1, which therefore cannot be validated
-   * @param further the watermarks of the parallel writers, or null if there were none
+   * @param watermarks one for each parallel writer
    */
-  record Checkpoint(
-      EntryKey from, @Nullable Long watermark, @Nullable Long items, @Nullable List<Long> further) {
-    List<Long> watermarks() {
-      return Stream.concat(
-              Stream.ofNullable(watermark), Stream.ofNullable(further).flatMap(List::stream))
-          .toList();
-    }
-
-    private static final Layout<EntryKey> KEY =
-        fields ->
-            new EntryKey(
-                fields.required("partition", BINARY, EntryKey::partition),
-                fields.required("sort", BINARY, EntryKey::sort));
+  record Checkpoint(EntryKey from, List<Long> watermarks, long items) {
 
     static final RecordCodec<Checkpoint> CODEC =
-        RecordCodec.item(
+        RecordCodec.json(
             "backfill checkpoint",
             fields ->
                 new Checkpoint(
-                    fields.inline(KEY, Checkpoint::from),
-                    fields.optional("watermark", LONG, Checkpoint::watermark),
-                    fields.optional("items", LONG, Checkpoint::items),
-                    fields.optional("further", FieldType.listOf(LONG), Checkpoint::further)));
+                    fields.required("from", HEX_KEY, Checkpoint::from),
+                    fields.required("watermarks", FieldType.listOf(LONG), Checkpoint::watermarks),
+                    fields.required("items", LONG, Checkpoint::items)));
   }
 
   /**
@@ -167,17 +142,15 @@ final class BackfillJobHandler implements JobHandler {
     this.payload = payload;
     this.sizes = sizes;
     claim =
-        backends.budget().claim(Category.TRANSFER, () -> "backfill of " + payload.shown().table());
+        backends.budget().claim(Category.TRANSFER, () -> "backfill of " + payload.names().table());
 
     EntryKey from = null;
     List<Long> watermarks = List.of();
     if (!progress.isEmpty()) {
       Checkpoint checkpoint = Checkpoint.CODEC.decode(progress);
-      if (checkpoint.watermark() != null) {
-        from = checkpoint.from();
-        watermarks = checkpoint.watermarks();
-        checkpointedItems = Objects.requireNonNullElse(checkpoint.items(), 0L);
-      }
+      from = checkpoint.from();
+      watermarks = checkpoint.watermarks();
+      checkpointedItems = checkpoint.items();
     }
     backfill = new IndexBackfill(backends, payload.instance(), payload.table(), payload.space());
     backfill.resumeAt(from, watermarks, checkpointedItems);
@@ -192,12 +165,7 @@ final class BackfillJobHandler implements JobHandler {
     return new Step.More(
         from == null
             ? Bytes.EMPTY
-            : Checkpoint.CODEC.encode(
-                new Checkpoint(
-                    from,
-                    watermarks.get(0),
-                    checkpointedItems,
-                    watermarks.subList(1, watermarks.size()))));
+            : Checkpoint.CODEC.encode(new Checkpoint(from, watermarks, checkpointedItems)));
   }
 
   /** Returns whether only the activation of the index remains. */

@@ -113,8 +113,8 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
     Payload payload = Payload.decode(report.job().payload());
     return new PollerStatus.Backfill(
         payload.instance(),
-        payload.shown().table(),
-        payload.shown().index(),
+        payload.names().table(),
+        payload.names().index(),
         report.progress().done(),
         stateOf(report),
         report.problem().operatorText());
@@ -134,9 +134,9 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   @Override
   public JobDescription describe(JobReport report) {
     Payload payload = Payload.decode(report.job().payload());
-    String title = ("Backfill of index " + payload.shown().index()).strip();
+    String title = "Backfill of index " + payload.names().index();
     return new JobDescription("backfill", title, stateOf(report))
-        .table(payload.shown().account(), payload.shown().table());
+        .table(payload.names().account(), payload.names().table());
   }
 
   private static JobState stateOf(JobReport report) {

@@ -173,9 +173,9 @@ final class SwapJobHandler implements JobHandler {
     return new Step.Done(Bytes.utf8(outcome.name()));
   }
 
-  /** Returns the outcome of a job that is done. Earlier versions stored none. */
+  /** Returns the outcome of a job that is done. */
   static Stage outcomeOf(Job done) {
-    return done.result().isEmpty() ? Stage.COMPLETED : Stage.valueOf(done.result().utf8());
+    return Stage.valueOf(done.result().utf8());
   }
 
   @Override

@@ -1,14 +1,12 @@
 package io.stillpoint.engine.table.swap;
 
-import static io.stillpoint.engine.codec.FieldType.BINARY;
+import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
-import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Fields;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -16,17 +14,15 @@ import io.stillpoint.engine.job.transfer.Cursor;
 
 /** The checkpoint and statistics of one table, stored in the swap record. Not thread-safe. */
 public final class SwapProgress {
-  private static final FieldType<EntryKey> JOINED_KEY =
-      BINARY.as("a key", EntryKey::split, EntryKey::joined);
 
   private static final Layout<Cursor> CURSOR =
       fields ->
           new Cursor(
               fields.required("scan", INT, Cursor::scan),
-              fields.optional("from", JOINED_KEY, Cursor::from));
+              fields.optional("from", HEX_KEY, Cursor::from));
 
   private static final RecordCodec<SwapProgress> CODEC =
-      RecordCodec.item("swap progress", SwapProgress::layout);
+      RecordCodec.json("swap progress", SwapProgress::layout);
 
   /** Identifies the attempt that prepared the target; empty before the first one. */
   String run = "";
@@ -77,7 +73,7 @@ public final class SwapProgress {
     progress.run = fields.required("run", TEXT, p -> p.run);
     progress.watermark = fields.required("watermark", LONG, p -> p.watermark);
     progress.cursor = fields.inline(CURSOR, p -> p.cursor);
-    progress.failedCutovers = fields.withDefault("failedCutovers", INT, p -> p.failedCutovers, 0);
+    progress.failedCutovers = fields.required("failedCutovers", INT, p -> p.failedCutovers);
     progress.done = fields.required("done", LONG, p -> p.done);
     progress.total = fields.required("total", LONG, p -> p.total);
     progress.millis = fields.required("millis", LONG, p -> p.millis);

@@ -23,10 +23,8 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
-import io.stillpoint.engine.changelog.LogHead;
 import io.stillpoint.engine.changelog.LogRecord;
 import io.stillpoint.engine.changelog.Sequencer;
-import io.stillpoint.engine.changelog.stream.Shard;
 import io.stillpoint.engine.changelog.stream.StreamReader;
 import io.stillpoint.engine.item.write.Commits;
 import io.stillpoint.engine.item.write.MaintenanceWrites;
@@ -39,16 +37,15 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.memory.MemoryBudget;
-import io.stillpoint.protocol.model.GetShardIterator;
 import io.stillpoint.protocol.model.ShardIterator;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.support.concurrent.Threads;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -197,56 +194,16 @@ class ChangeLogTest {
   }
 
   @Test
-  void continuesLogWhoseHeadHasNoMark() {
-    put("a", 1);
-    sequencer.catchUp(log, deadline());
-    put("a", 2);
-    Entry head = entries(Spaces.STREAM).get(0);
-    Bytes value = head.value();
-    Bytes formatOne =
-        Bytes.wrap(new byte[] {1})
-            .concat(value.slice(1, 25))
-            .concat(value.slice(49, value.length()));
-    load(Spaces.STREAM, List.of(new Entry(head.key(), WriteId.fresh(), formatOne)));
-    assertEquals(List.of("INSERT", "MODIFY"), events());
-    assertEquals(new LogHead.Span(0, Long.MAX_VALUE), log.head().span(stream()));
-  }
-
-  @Test
-  void keepsNumbersOfChunksWithoutNonces() {
-    putTwoAtOnce();
-    sequencer.catchUp(log, deadline());
-    Entry head = entries(Spaces.STREAM).get(0);
-    Entry chunk = entries(Spaces.STREAM).get(1);
-    load(Spaces.STREAM, List.of(withoutNonces(head, 2, 41), withoutNonces(chunk, 1, 9)));
-    put("a", 2);
-
-    StreamRef ref = new StreamRef(TableRef.of("Log"), stream().label());
-    StreamReader reader = new StreamReader(log, sequencer, ref);
-    Shard shard = new Shard(stream(), 0);
-    String first = stream().id() + "0".repeat(19);
-    ShardIterator iterator =
-        reader.iterator(
-            new GetShardIterator(
-                ref, shard.id(), GetShardIterator.Type.AFTER_SEQUENCE_NUMBER, first, null));
-    List<BigInteger> numbers =
-        reader.read(iterator, 10, MemoryBudget.forResponses().newReservation()).records().stream()
-            .map(record -> new BigInteger(shard.sequenceNumber(record)))
-            .toList();
-    assertEquals(2, numbers.size());
-    assertEquals(new BigInteger(first).add(BigInteger.TEN), numbers.get(0));
-    assertTrue(numbers.get(1).compareTo(numbers.get(0)) > 0);
-  }
-
-  /** Converts a head or chunk to its earlier format, which lacks eight bytes at an offset. */
-  private static Entry withoutNonces(Entry entry, int format, int offset) {
-    Bytes value = entry.value();
-    return new Entry(
-        entry.key(),
-        WriteId.fresh(),
-        Bytes.wrap(new byte[] {(byte) format})
-            .concat(value.slice(1, offset))
-            .concat(value.slice(offset + 8, value.length())));
+  @Tag("RT-12")
+  void refusesHeadOfAnotherFormat() {
+    load(
+        Spaces.STREAM,
+        List.of(
+            new Entry(
+                new EntryKey(Bytes.utf8("head"), Bytes.EMPTY),
+                WriteId.fresh(),
+                Bytes.wrap(new byte[] {2}))));
+    assertThrows(UnsupportedFormatException.class, () -> sequencer.catchUp(log, deadline()));
   }
 
   /** Runs the background task, and counts the deleted entries that an LSM store would step over. */

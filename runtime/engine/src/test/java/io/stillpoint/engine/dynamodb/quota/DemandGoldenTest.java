@@ -15,6 +15,6 @@ class DemandGoldenTest {
     var reports =
         new TreeMap<>(
             Map.of("a/read", new RateLimit.Report(12.5, 0.25), "b", new RateLimit.Report(1e7, -1)));
-    assertSameBytes("demand.txt", reports, DemandExchange::decode, DemandExchange::encode);
+    assertSameBytes("demand.json", reports, DemandExchange.CODEC);
   }
 }

@@ -10,6 +10,6 @@ class WatermarkGoldenTest {
 
   @Test
   void watermark() {
-    assertSameBytes("watermark.txt", new Watermark.Mark("r1", 42), Watermark.Mark.CODEC);
+    assertSameBytes("watermark.json", new Watermark.Mark("r1", 42), Watermark.Mark.CODEC);
   }
 }

@@ -2,9 +2,9 @@ package io.stillpoint.engine.table.backfill;
 
 import static io.stillpoint.engine.codec.Golden.KEY;
 import static io.stillpoint.engine.codec.Golden.TABLE_ID;
-import static io.stillpoint.engine.codec.Golden.assertReads;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 
+import io.stillpoint.engine.codec.Golden;
 import io.stillpoint.engine.table.backfill.BackfillJobHandler.Checkpoint;
 import io.stillpoint.engine.table.backfill.BackfillJobHandler.Payload;
 import java.util.List;
@@ -18,7 +18,8 @@ class BackfillGoldenTest {
   void payload() {
     assertSameBytes(
         "backfill-job.json",
-        new Payload("left", TABLE_ID, 17, null),
+        new Payload(
+            "left", TABLE_ID, 17, new BackfillJobHandler.Names(Golden.ACCOUNT, "Music", "byYear")),
         Payload::decode,
         Payload::encode);
   }
@@ -26,14 +27,6 @@ class BackfillGoldenTest {
   @Test
   void checkpoint() {
     assertSameBytes(
-        "backfill-checkpoint.parallel.json",
-        new Checkpoint(KEY, 6L, 7L, List.of(5L, 0L)),
-        Checkpoint.CODEC);
-    assertSameBytes(
-        "backfill-checkpoint.json", new Checkpoint(KEY, 6L, null, null), Checkpoint.CODEC);
-    assertReads(
-        "backfill-checkpoint.earlier.json",
-        new Checkpoint(KEY, null, null, null),
-        Checkpoint.CODEC::decode);
+        "backfill-checkpoint.json", new Checkpoint(KEY, List.of(6L, 5L, 0L), 7), Checkpoint.CODEC);
   }
 }

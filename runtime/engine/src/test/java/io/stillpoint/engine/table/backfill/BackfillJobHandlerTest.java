@@ -147,7 +147,12 @@ class BackfillJobHandlerTest {
   }
 
   private BackfillJobHandler resume(Bytes progress) {
-    BackfillJobHandler.Payload payload = new BackfillJobHandler.Payload("far", table, INDEX, null);
+    BackfillJobHandler.Payload payload =
+        new BackfillJobHandler.Payload(
+            "far",
+            table,
+            INDEX,
+            new BackfillJobHandler.Names(TestEngine.ACCOUNT, "Things", "again"));
     return new BackfillJobHandler(
         backends, tables, new TableSizes(backends, task -> {}), payload, progress);
   }

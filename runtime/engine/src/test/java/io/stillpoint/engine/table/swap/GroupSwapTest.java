@@ -176,7 +176,6 @@ class GroupSwapTest {
     awaitTogether("left");
   }
 
-  /** Version 0.1 also left one swap per table of a group. */
   @Test
   void movesRelatedTablesOfSeparateSwapsBackTogether() {
     swap(BOTH);

@@ -43,11 +43,4 @@ class SwapProgressGoldenTest {
     assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L), counters(progress));
     assertEquals(Golden.read("swap-progress.json").utf8(), progress.encode().utf8());
   }
-
-  @Test
-  void progressWithoutItsOptionalFields() {
-    SwapProgress progress = decode("swap-progress.earlier.json");
-    assertEquals(new Cursor(1, null), progress.cursor);
-    assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L, 8L, 0L, 10L, 11L), counters(progress));
-  }
 }

@@ -959,15 +959,15 @@ class SwapTest {
   }
 
   @Test
-  void resumesAndExpiresRecordsOfEarlierVersion() {
+  void resumesAndExpiresRecordsThatHaveNoJob() {
     server.createWithItems("Music");
     String stored =
         """
-    {"account":{"S":"%s"},"began":{"N":"1"},"changed":{"N":"1"},"format":{"N":"1"},\
-    "from":{"S":"left"},"id":{"S":"old"},"name":{"S":"%s"},"problem":{"S":""},\
-    "switches":{"N":"0"},"table":{"S":"%s"},"to":{"S":"right"},"wish":{"S":"%s"}}""";
+    {"format":3,"id":"old","account":"%s","members":[{"name":"%s","table":"%s",\
+        "source":"left","target":"right","phase":"PENDING","progress":""}],"state":"%s",\
+        "cutovers":0,"started":1,"changed":1,"problem":"","waitReason":""}""";
     TableId id = server.stored("left", "Music").id();
-    Map.of("Music", "SWITCH", "Ancient", "ENDED")
+    Map.of("Music", "MOVING", "Ancient", "ENDED")
         .forEach(
             (name, state) ->
                 instances

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.ServerDetails;
@@ -38,10 +39,17 @@ class ClockCheckTest {
       NameRegistry registry = NameRegistry.on(backends, () -> "local");
       Instant now = Instant.now();
       ServerDetails details =
-          new ServerDetails("", "", "", Map.of(), "", List.of(), List.of(), null);
+          new ServerDetails(
+              "",
+              "",
+              "",
+              Map.of(),
+              "",
+              List.of(),
+              new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of()));
       registry
           .servers()
-          .put(new ServerRegistry.Report("other", now, null, details), TestEngine.deadline());
+          .put(new ServerRegistry.Report("other", now, Map.of(), details), TestEngine.deadline());
       ClockCheck check = new ClockCheck(registry);
       check.requirePlausible(now.plusSeconds(60));
       assertThrows(TransientException.class, () -> check.requirePlausible(now.plusSeconds(3_600)));

@@ -1,0 +1,56 @@
+package io.stillpoint.backup.config;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.format.table.UnsupportedFormatException;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Reads the records of a backup store, and tells another format from damage.
+ *
+ * <p>Callers skip or replace a damaged file, but must do neither to one that another build can
+ * read. Another format therefore fails like a missing encryption key: retryably, which stops the
+ * caller until the operator has acted. Methods block.
+ */
+public final class StoredRecords {
+  private StoredRecords() {}
+
+  /**
+   * Reads a record, or returns empty if the file is absent.
+   *
+   * @throws BackupException if the store fails, or the record has another format
+   * @throws UnreadableRecordException if the record is damaged
+   */
+  public static <T> Optional<T> read(BackupStore store, String key, Function<Bytes, T> decoder) {
+    try {
+      return store.get(key).map(decoder);
+    } catch (UnreadableRecordException e) {
+      UnsupportedFormatException format = e.unsupportedFormat().orElseThrow(() -> e);
+      throw new BackupException(
+          format.messageAbout("The file " + key + " in the backup store " + store)
+              + " For new backups, set another store= in "
+              + BackupSettings.FILE
+              + ".",
+          true,
+          e);
+    }
+  }
+
+  /** Like {@link #read}, but treats a damaged file as absent. */
+  public static <T> Optional<T> readIntact(
+      BackupStore store, String key, Function<Bytes, T> decoder) {
+    try {
+      return read(store, key, decoder);
+    } catch (UnreadableRecordException e) {
+      return Optional.empty();
+    } catch (BackupException e) {
+      if (e.isRetryable()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+}
