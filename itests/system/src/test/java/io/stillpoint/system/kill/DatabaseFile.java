@@ -44,8 +44,8 @@ record DatabaseFile(
           queryStrings(connection, "SELECT name FROM tables WHERE state = 'DELETING'"),
           queryStrings(
               connection,
-              "SELECT json_extract(CAST(value AS TEXT), '$.table.S') || ' '"
-                  + " || json_extract(CAST(value AS TEXT), '$.name.S')"
+              "SELECT json_extract(CAST(value AS TEXT), '$.table') || ' '"
+                  + " || json_extract(CAST(value AS TEXT), '$.name')"
                   + " FROM revisions WHERE collection = 'table'"),
           queryStrings(
               connection,
