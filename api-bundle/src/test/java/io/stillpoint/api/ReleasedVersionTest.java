@@ -2,27 +2,30 @@ package io.stillpoint.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import aQute.bnd.differ.DiffPluginImpl;
 import aQute.bnd.osgi.Builder;
 import aQute.bnd.osgi.Domain;
 import aQute.bnd.osgi.Jar;
-import aQute.bnd.osgi.Processor;
 import aQute.bnd.service.diff.Diff;
 import aQute.bnd.version.Version;
 import io.stillpoint.api.backend.BackendProperties;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares the exported packages with the newest jar in itests/baseline. A changed SPI needs a new
@@ -33,30 +36,19 @@ import org.junit.jupiter.api.Test;
 class ReleasedVersionTest {
   private static final String PACKAGES = "io.stillpoint.api.";
 
-  /**
-   * The old and new value of {@link BackendProperties#CHANGE_COUNT}. The engine never reads that
-   * property by name, so a backend that was compiled with the old value still works.
-   */
-  private static final Set<String> RENAMED_PROPERTY =
-      Set.of("stillpoint.news", "stillpoint.changeCount");
+  private static final String JAR = "stillpoint-api.jar";
+  private static final String SOME_CLASS = "io/stillpoint/api/bytes/Bytes.class";
+  private static final Version CONTRACT = new Version(BackendProperties.CONTRACT_VERSION);
 
-  private static Path released;
-  private static Version releasedVersion;
+  /** Holds made-up releases, with which the check itself is tested. */
+  @TempDir Path releases;
 
-  @BeforeAll
-  static void findLatestBaseline() throws Exception {
-    try (Stream<Path> versions = Files.list(Path.of("..", "itests", "baseline"))) {
-      released =
-          versions
-              .map(version -> version.resolve("stillpoint-api.jar"))
-              .filter(Files::exists)
-              .max(
-                  Comparator.comparing(
-                      jar -> new Version(jar.getParent().getFileName().toString())))
-              .orElseThrow();
-    }
-    try (Jar jar = new Jar(released.toFile())) {
-      releasedVersion = Collections.max(versions(jar));
+  private static Optional<Path> newestJar(Path baselines) throws IOException {
+    try (Stream<Path> versions = Files.list(baselines)) {
+      return versions
+          .filter(Files::isDirectory)
+          .max(Comparator.comparing(version -> new Version(version.getFileName().toString())))
+          .map(version -> version.resolve(JAR));
     }
   }
 
@@ -75,25 +67,24 @@ class ReleasedVersionTest {
     return jar;
   }
 
-  /** Returns the packages' versions, without the second exports for bundles of contract 1.0. */
+  /** Returns the packages' versions. */
   private static Set<Version> versions(Jar jar) throws Exception {
     return Domain.domain(jar.getManifest()).getExportPackage().entrySet().stream()
-        .filter(export -> !Processor.isDuplicate(export.getKey()))
         .map(export -> new Version(export.getValue().getVersion()))
         .collect(Collectors.toSet());
   }
 
   /** Returns the lowest version that semantic versioning allows for the jar's changes. */
-  private static Version minimumVersion(Jar jar) throws Exception {
+  private static Version minimumVersion(Jar jar, Path released) throws Exception {
     try (Jar before = new Jar(released.toFile())) {
+      Version releasedVersion = Collections.max(versions(before));
       DiffPluginImpl differ = new DiffPluginImpl();
       Diff packages = differ.tree(jar).get("<api>").diff(differ.tree(before).get("<api>"));
       // These annotations do not affect binary compatibility.
       Diff.Ignore compatible =
           diff ->
               diff.getName().startsWith("org.jspecify.")
-                  || diff.getName().startsWith("org.osgi.annotation.versioning.")
-                  || RENAMED_PROPERTY.contains(diff.getName());
+                  || diff.getName().startsWith("org.osgi.annotation.versioning.");
       return switch (packages.getDelta(compatible)) {
         case UNCHANGED, IGNORED -> releasedVersion;
         case MICRO, MINOR, ADDED ->
@@ -103,20 +94,27 @@ class ReleasedVersionTest {
     }
   }
 
+  private static void checkAgainst(Path released, Jar jar) throws Exception {
+    Version minimum = minimumVersion(jar, released);
+    assertTrue(
+        CONTRACT.compareTo(minimum) >= 0,
+        "the API changed since %s: CONTRACT_VERSION and each @Version must be %s or higher"
+            .formatted(released, minimum));
+  }
+
   @Test
   void requiresNewVersionForChangedApi() throws Exception {
+    Optional<Path> released = newestJar(Path.of("..", "itests", "baseline"));
+    assumeTrue(released.isPresent(), "there is no release yet");
     try (Jar jar = buildBundle()) {
-      Version contract = new Version(BackendProperties.CONTRACT_VERSION);
-      assertEquals(Set.of(contract), versions(jar), "each package has the contract's version");
-      Version minimum = minimumVersion(jar);
-      assertTrue(
-          contract.compareTo(minimum) >= 0,
-          () ->
-              "the API changed since "
-                  + released
-                  + ": CONTRACT_VERSION and each @Version must be "
-                  + minimum
-                  + " or higher");
+      checkAgainst(released.get(), jar);
+    }
+  }
+
+  @Test
+  void exportsOnlyTheContractVersion() throws Exception {
+    try (Jar jar = buildBundle()) {
+      assertEquals(Set.of(CONTRACT), versions(jar));
     }
   }
 
@@ -134,11 +132,43 @@ class ReleasedVersionTest {
   }
 
   @Test
-  void treatsRemovedClassAsMajorChange() throws Exception {
-    try (Jar jar = new Jar(released.toFile())) {
-      assertEquals(releasedVersion, minimumVersion(jar));
-      jar.remove("io/stillpoint/api/bytes/Bytes.class");
-      assertEquals(releasedVersion.getMajor() + 1, minimumVersion(jar).getMajor());
+  void acceptsTheApiOfTheNewestRelease() throws Exception {
+    releaseWithout("0.9", SOME_CLASS);
+    releaseWithout("0.10");
+    try (Jar jar = buildBundle()) {
+      checkAgainst(newestJar(releases).orElseThrow(), jar);
     }
+  }
+
+  @Test
+  void treatsAddedClassAsMinorChange() throws Exception {
+    releaseWithout("0.1", SOME_CLASS);
+    try (Jar jar = buildBundle()) {
+      assertRequires(new Version(CONTRACT.getMajor(), CONTRACT.getMinor() + 1, 0), jar);
+    }
+  }
+
+  @Test
+  void treatsRemovedClassAsMajorChange() throws Exception {
+    releaseWithout("0.1");
+    try (Jar jar = buildBundle()) {
+      jar.remove(SOME_CLASS);
+      assertRequires(new Version(CONTRACT.getMajor() + 1, 0, 0), jar);
+    }
+  }
+
+  /** Records the current API, less some classes, as a release. */
+  private void releaseWithout(String version, String... classes) throws Exception {
+    try (Jar jar = buildBundle()) {
+      Stream.of(classes).forEach(jar::remove);
+      jar.write(Files.createDirectory(releases.resolve(version)).resolve(JAR).toFile());
+    }
+  }
+
+  private void assertRequires(Version version, Jar jar) throws IOException {
+    Path released = newestJar(releases).orElseThrow();
+    String error =
+        assertThrows(AssertionError.class, () -> checkAgainst(released, jar)).getMessage();
+    assertTrue(error.contains("must be " + version), error);
   }
 }

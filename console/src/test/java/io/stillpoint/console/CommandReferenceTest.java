@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Generates docs/operating/commands.md, and tests how the shell reads names. */
@@ -60,8 +61,13 @@ class CommandReferenceTest {
   }
 
   @Test
-  void acceptsFormerNames() {
+  @Tag("OPS-1")
+  void acceptsRequiredBackendNames() {
     assertEquals(shell.run("swap:start --help"), shell.run("backend:swap --help"));
+    for (String verb : List.of("info", "diag", "quarantine", "copy")) {
+      assertEquals(
+          shell.run("instance:" + verb + " --help"), shell.run("backend:" + verb + " --help"));
+    }
   }
 
   @Test

@@ -85,7 +85,7 @@ public final class BackendProperties {
   /**
    * The name to pass to {@code BundleContext.getDataFile} for a bundle's temporary files, such as
    * unpacked native libraries. The bundle creates this folder. The server deletes it when the
-   * bundle has stopped or, after a crash, at its next start. Since 1.1.
+   * bundle has stopped or, after a crash, at its next start.
    */
   public static final String TEMPORARY_FOLDER = "tmp";
 

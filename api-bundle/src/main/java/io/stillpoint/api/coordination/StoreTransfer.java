@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * Reads and replaces a whole store, so that {@code home:move} can move it to another instance
  * (COORD-11). An optional facet of {@link CoordinationStore}, whose rules on threads and errors
  * apply. The caller ensures that nothing else uses the store meanwhile, so a call may take long.
- * {@link Ownership} is neither read nor replaced. Since 1.1.
+ * {@link Ownership} is neither read nor replaced.
  */
 @ConsumerType
 public interface StoreTransfer {

@@ -22,11 +22,7 @@ public interface Diagnostics {
     return List.of();
   }
 
-  /**
-   * Asks the backend to retry its {@link #deferredDrops} now, for an operator. Must not block.
-   *
-   * @since 1.1
-   */
+  /** Asks the backend to retry its {@link #deferredDrops} now, for an operator. Must not block. */
   default void retryDrops() {}
 
   /**

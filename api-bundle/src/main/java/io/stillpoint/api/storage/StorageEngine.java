@@ -188,7 +188,7 @@ public interface StorageEngine {
    * Forces every acknowledged change, including loads, to stable storage, for example by flushing
    * memory tables. This is a second safeguard, which the engine calls before it reports a bulk load
    * as complete, and before a swap gives up the other copy of a table. Without it, loads complete
-   * with a warning, and the operator must force {@code swap:finish}. Since 1.1.
+   * with a warning, and the operator must force {@code swap:finish}.
    *
    * @return true if all of these changes are durable; false if the backend cannot confirm that
    */

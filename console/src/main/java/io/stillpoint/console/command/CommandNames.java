@@ -6,15 +6,11 @@ import java.util.stream.Stream;
 
 /** Relates what an operator has typed to the names that exist. */
 public final class CommandNames {
-  /** The former names of commands, which scripts may still use. */
+  /** The names that OPS-1 requires for commands that are listed under what they act on. */
   private static final Map<String, String> ALIASES =
       Map.of(
           "backend:swap",
           "swap:start",
-          "backend:recover",
-          "table:recover",
-          "backend:accept",
-          "instance:accept",
           "backend:copy",
           "instance:copy",
           "backend:diag",

@@ -26,7 +26,7 @@ final class Connection implements Runnable {
   /** Time allowed for a worker thread to terminate after it has sent the exit status. */
   private static final long WORKER_EXIT_TIMEOUT_MILLIS = 5_000;
 
-  /** The client's working directory. Earlier servers read this line as a comment. */
+  /** The optional first line of a command, with the client's working directory. */
   private static final Pattern DIRECTORY = Pattern.compile("#directory (/\\P{Cntrl}*)\n");
 
   private final SocketChannel channel;

@@ -44,7 +44,8 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /**
-   * Creates any missing subfolders, checks their permissions and takes the lock.
+   * Creates any missing subfolders, checks their permissions and takes the lock. A folder in
+   * another format is refused before anything is written.
    *
    * @throws LaunchException if the folder is unusable or locked by another server
    */
@@ -86,6 +87,8 @@ public final class DataFolder implements AutoCloseable {
     }
     PermissionCheck permissions = new PermissionCheck(root);
     permissions.checkRoot();
+    FolderFormat format = new FolderFormat(root);
+    format.check();
     DiskSpaceCheck.require(root, LOCK_AND_LOG_BYTES);
     for (String name : SUBFOLDERS) {
       Path folder = root.resolve(name);
@@ -105,9 +108,13 @@ public final class DataFolder implements AutoCloseable {
     FolderLock lock = FolderLock.tryAcquire(run).orElseThrow(() -> alreadyRunning(root, asGiven));
     DataFolder folder = new DataFolder(root, temporary, lock);
     try {
-      if (isEmpty(folder.etc()) || isEmpty(folder.log())) {
-        // Only at the first start, which finds no log, so that a deleted file is not recreated.
+      boolean firstStart = !format.isRecorded();
+      // Later starts do not recreate a file that the operator has deleted.
+      if (firstStart || isEmpty(folder.etc())) {
         DefaultFiles.writeMissing(folder.etc(), temporary);
+      }
+      if (firstStart) {
+        format.record();
       }
     } catch (IOException | LaunchException e) {
       folder.close();

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.testing.FakeBundle;
+import io.stillpoint.support.lifecycle.TemporaryFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -14,9 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 
-/** Checks that a blocked bundle cannot hang startup or shutdown. */
+/** Checks how the framework handles bundles that block or stop. */
 class ServerFrameworkTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -52,6 +55,23 @@ class ServerFrameworkTest {
         "not ready after 10 s: waiting for the bundle blocking, which is still starting",
         late.getMessage());
     assertFalse(framework.stop(LONG), "stop must fail after a blocked start");
+  }
+
+  @Test
+  void deletesTemporaryFilesOfStoppedBundle() throws Exception {
+    ServerFramework framework = with(Constants.BUNDLE_DESCRIPTION);
+    framework.start(new StartupProgress(Optional.empty(), line -> {}));
+    try {
+      Bundle bundle = framework.context().getBundle(1);
+      Path temporary = bundle.getDataFile(TemporaryFiles.FOLDER).toPath().resolve("native");
+      Path library = Files.createFile(Files.createDirectories(temporary).resolve("library.so"));
+
+      bundle.stop();
+
+      assertFalse(Files.exists(library));
+    } finally {
+      framework.stop(LONG);
+    }
   }
 
   @Test

@@ -29,7 +29,7 @@ public record ContractVersion(String version) {
         return Clause.parse(PluginJar.headers(jar).getValue("Export-Package")).stream()
             .map(exported -> exported.attributes().get("version"))
             .map(Version::parseVersion)
-            .max(Version::compareTo)
+            .findFirst()
             .map(version -> new ContractVersion(majorMinor(version)));
       }
     }
@@ -39,13 +39,11 @@ public record ContractVersion(String version) {
   /** Returns an error message if the jar was built for an incompatible version. */
   public Optional<String> mismatch(PluginJar jar) {
     Version implemented = Version.parseVersion(version);
-    // The API bundle also exports this version; see its bnd.bnd.
-    Version first = new Version(implemented.getMajor(), 0, 0);
     return jar.imports().stream()
         .filter(clause -> clause.names().stream().anyMatch(ContractVersion::covers))
         .map(clause -> clause.attributes().get("version"))
         .flatMap(ContractVersion::range)
-        .filter(range -> !range.includes(implemented) && !range.includes(first))
+        .filter(range -> !range.includes(implemented))
         .map(
             range ->
                 "It was built for storage contract "

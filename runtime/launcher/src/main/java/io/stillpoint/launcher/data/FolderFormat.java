@@ -1,0 +1,96 @@
+package io.stillpoint.launcher.data;
+
+import io.stillpoint.launcher.error.ExitStatus;
+import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Checks and records the format number of a data folder (RT-12). The number is in {@code
+ * data/format}, so that it is copied, restored and deleted with the files that it describes.
+ */
+final class FolderFormat {
+  static final int CURRENT = 1;
+
+  /** The format of a folder that a server has used without recording a number. */
+  private static final int UNNUMBERED = 0;
+
+  /**
+   * The files in {@code data/} that show that a server has used the folder. A database does not: an
+   * operator may restore one into a new folder, and its backend checks its format.
+   */
+  private static final String SERVER_FILES = "{server.id,*.identity,*-epoch}";
+
+  private final Path root;
+  private final Path data;
+  private final Path file;
+
+  FolderFormat(Path root) {
+    this.root = root;
+    data = root.resolve("data");
+    file = data.resolve("format");
+  }
+
+  /**
+   * Checks, without writing anything, that the folder is new or has the current format.
+   *
+   * @throws LaunchException if this version cannot read the folder
+   */
+  void check() throws IOException, LaunchException {
+    // Look for these first: a server that is starting now records the number before it writes them.
+    boolean used = hasServerFiles();
+    if (isRecorded()) {
+      requireCurrent(read());
+    } else if (used) {
+      requireCurrent(UNNUMBERED);
+    }
+  }
+
+  boolean isRecorded() {
+    return Files.exists(file);
+  }
+
+  /** Records the current format durably. Call with the folder's lock, before any bundle starts. */
+  void record() throws IOException {
+    DurableFiles.replace(file, (CURRENT + "\n").getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private boolean hasServerFiles() throws IOException {
+    if (!Files.isDirectory(data)) {
+      return false;
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(data, SERVER_FILES)) {
+      return files.iterator().hasNext();
+    }
+  }
+
+  private int read() throws IOException, LaunchException {
+    String text = new String(Files.readAllBytes(file), StandardCharsets.US_ASCII).strip();
+    if (!text.matches("[0-9]{1,9}")) {
+      throw refusal(
+          "has no format number in data/format. It has not been changed. Restore that file, or copy it from another data folder of the same version.");
+    }
+    return Integer.parseInt(text);
+  }
+
+  private void requireCurrent(int format) throws LaunchException {
+    if (format < CURRENT) {
+      throw refusal(
+          "was written by an earlier build of Stillpoint (format %s), which this version cannot read. It has not been changed. Export its tables with that build, and import them with this one. For each table, run 'snapshot:export TABLE ITEMS' and 'table:describe TABLE --json > DEFINITION' there, and 'table:import TABLE ITEMS --definition DEFINITION' on a new data folder."
+              .formatted(format));
+    }
+    if (format > CURRENT) {
+      throw refusal(
+          "was written by a newer version of Stillpoint (format %s; this version reads %s). It has not been changed. Start that version or a later one."
+              .formatted(format, CURRENT));
+    }
+  }
+
+  private LaunchException refusal(String finding) {
+    return new LaunchException(ExitStatus.STORAGE, "the data folder " + root + " " + finding);
+  }
+}
