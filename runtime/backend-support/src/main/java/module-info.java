@@ -14,6 +14,7 @@ module io.stillpoint.support {
   exports io.stillpoint.support.hook;
   exports io.stillpoint.support.lifecycle;
   exports io.stillpoint.support.segment;
+  exports io.stillpoint.support.schema;
   exports io.stillpoint.support.snapshot;
   exports io.stillpoint.support.tls;
 }

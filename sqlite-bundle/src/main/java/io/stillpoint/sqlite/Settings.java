@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,10 @@ public record Settings(
               "The number of read connections. Snapshots and online copies share half as"
                   + " many slots, at least one.");
 
+  /** Begins a name that SQLite or its driver would not take as a file's, such as a URI. */
+  private static final Pattern SPECIAL_NAME =
+      Pattern.compile(":memory:|:resource:|file:|jdbc:|sqlite:", Pattern.CASE_INSENSITIVE);
+
   /**
    * Parses an instance's configuration.
    *
@@ -81,6 +86,12 @@ public record Settings(
   }
 
   private static Path resolvePath(String path, @Nullable Path dataFolder) {
+    if (SPECIAL_NAME.matcher(path).lookingAt()) {
+      throw new IllegalArgumentException(
+          "path="
+              + path
+              + ": use a plain file path, or replace path with memory=true for an in-memory database");
+    }
     try {
       Path file = Path.of(path);
       if (!file.isAbsolute() && dataFolder == null) {

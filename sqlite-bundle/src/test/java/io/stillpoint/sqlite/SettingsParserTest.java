@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsParserTest {
   private static Settings settings(Map<String, ?> values) {
@@ -62,5 +64,25 @@ class SettingsParserTest {
     assertEquals(
         message,
         assertThrows(IllegalArgumentException.class, () -> settings(configuration)).getMessage());
+  }
+
+  @ParameterizedTest
+  @Tag("OPS-5")
+  @ValueSource(
+      strings = {
+        ":memory:",
+        "file::memory:?cache=shared",
+        "file:a?mode=memory",
+        "jdbc:sqlite::memory:"
+      })
+  void doesNotTakeSpecialNameForFile(String path) {
+    assertEquals(
+        "path="
+            + path
+            + ": use a plain file path, or replace path with memory=true for an in-memory database",
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> settings(Map.of("instance", "i", "path", path)))
+            .getMessage());
   }
 }

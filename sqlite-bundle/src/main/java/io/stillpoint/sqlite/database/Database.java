@@ -8,6 +8,7 @@ import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -140,6 +141,8 @@ public final class Database {
       // Check before opening: SQLite deletes the WAL of an empty database file.
       if (path != null && path.toFile().length() == 0) {
         RecoveryEpoch.requireNoEarlierDatabase(path);
+      } else if (path != null) {
+        checkSchemaAfterCrash(path);
       }
       writeConnection = Connection.openWriter(path);
       opened.add(writeConnection);
@@ -180,6 +183,19 @@ public final class Database {
     } catch (DatabaseException e) {
       opened.forEach(Connection::close);
       throw e;
+    }
+  }
+
+  /**
+   * Checks a database that has a WAL through a read-only connection. Closing a read-write
+   * connection would checkpoint the WAL, and so change a refused file. Without a WAL, it is the
+   * read-only connection that would leave files behind.
+   */
+  private static void checkSchemaAfterCrash(Path path) throws SQLException, DatabaseException {
+    if (Files.exists(path.resolveSibling(path.getFileName() + "-wal"))) {
+      try (Connection reader = Connection.openReader(path)) {
+        Migrations.checkSchema(reader, path.toString());
+      }
     }
   }
 

@@ -1,8 +1,10 @@
 package io.stillpoint.sqlite.database;
 
+import io.stillpoint.support.schema.FormatRange;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Creates and upgrades the schema (COORD-6). Each migration is one transaction that takes the write
@@ -20,57 +22,57 @@ public final class Migrations {
   /** The {@code PRAGMA application_id} of a Stillpoint database: "StPt" in ASCII. */
   static final int APPLICATION_ID = 0x53745074;
 
-  private static final List<Migration> ALL =
+  /** The version of a database before its first migration. */
+  private static final int NO_VERSION = 0;
+
+  private static final List<String> INITIAL_SCHEMA =
       List.of(
-          new Migration(
-              1,
-              List.of(
-                  "CREATE TABLE meta (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID",
-                  "CREATE TABLE tables ("
-                      + "number INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL UNIQUE,"
-                      + " account TEXT NOT NULL, name TEXT NOT NULL, revision INTEGER NOT NULL,"
-                      + " state TEXT NOT NULL, spaces TEXT NOT NULL, document BLOB NOT NULL,"
-                      + " UNIQUE (account, name))",
-                  "CREATE TABLE reclaim (relation TEXT PRIMARY KEY, table_number INTEGER NOT NULL)"
-                      + " WITHOUT ROWID",
-                  "CREATE TABLE revisions (collection TEXT NOT NULL, key TEXT NOT NULL,"
-                      + " revision INTEGER NOT NULL, value BLOB NOT NULL,"
-                      + " PRIMARY KEY (collection, key)) WITHOUT ROWID",
-                  "CREATE TABLE revision_ledger (revision INTEGER PRIMARY KEY AUTOINCREMENT,"
-                      + " collection TEXT NOT NULL, key TEXT NOT NULL, action TEXT NOT NULL)",
-                  "CREATE TABLE intents (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
-                      + " key TEXT NOT NULL UNIQUE, scope TEXT NOT NULL, kind TEXT NOT NULL,"
-                      + " payload BLOB NOT NULL, active INTEGER NOT NULL, result BLOB NOT NULL)",
-                  "CREATE UNIQUE INDEX one_active_intent ON intents (scope) WHERE active = 1")),
-          new Migration(
-              2,
-              List.of(
-                  "CREATE TABLE recovery_epoch (one INTEGER PRIMARY KEY CHECK (one = 1),"
-                      + " number INTEGER NOT NULL, incarnation TEXT NOT NULL)",
-                  "CREATE TABLE owners (resource TEXT PRIMARY KEY, owner TEXT NOT NULL,"
-                      + " epoch INTEGER NOT NULL, generation INTEGER NOT NULL,"
-                      + " token TEXT NOT NULL) WITHOUT ROWID",
-                  "CREATE TABLE owned_actions (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
-                      + " kind TEXT NOT NULL, subject TEXT NOT NULL, action TEXT NOT NULL,"
-                      + " owner TEXT NOT NULL, epoch INTEGER NOT NULL,"
-                      + " generation INTEGER NOT NULL, token TEXT NOT NULL, value BLOB NOT NULL,"
-                      + " UNIQUE (kind, subject, action))",
-                  "CREATE TABLE jobs (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
-                      + " id TEXT NOT NULL UNIQUE, queue TEXT NOT NULL, payload BLOB NOT NULL,"
-                      + " state TEXT NOT NULL, due INTEGER NOT NULL, owner TEXT NOT NULL,"
-                      + " epoch INTEGER NOT NULL, generation INTEGER NOT NULL,"
-                      + " token TEXT NOT NULL, progress BLOB NOT NULL,"
-                      + " cancelled INTEGER NOT NULL, result BLOB NOT NULL)",
-                  "CREATE INDEX unfinished_jobs ON jobs (queue, sequence) WHERE state <> 'DONE'",
-                  "CREATE TABLE publications (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
-                      + " id TEXT NOT NULL UNIQUE, name TEXT NOT NULL UNIQUE,"
-                      + " digest BLOB NOT NULL, epoch INTEGER NOT NULL, parts INTEGER NOT NULL)",
-                  "CREATE TABLE publication_sources (publication TEXT NOT NULL,"
-                      + " collection TEXT NOT NULL, key TEXT NOT NULL, revision INTEGER NOT NULL,"
-                      + " PRIMARY KEY (publication, collection, key)) WITHOUT ROWID",
-                  "CREATE TABLE publication_parts (publication TEXT NOT NULL,"
-                      + " number INTEGER NOT NULL, value BLOB NOT NULL,"
-                      + " PRIMARY KEY (publication, number))")));
+          "CREATE TABLE meta (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID",
+          "CREATE TABLE tables ("
+              + "number INTEGER PRIMARY KEY AUTOINCREMENT, id TEXT NOT NULL UNIQUE,"
+              + " account TEXT NOT NULL, name TEXT NOT NULL, revision INTEGER NOT NULL,"
+              + " state TEXT NOT NULL, spaces TEXT NOT NULL, document BLOB NOT NULL,"
+              + " UNIQUE (account, name))",
+          "CREATE TABLE reclaim (relation TEXT PRIMARY KEY, table_number INTEGER NOT NULL)"
+              + " WITHOUT ROWID",
+          "CREATE TABLE revisions (collection TEXT NOT NULL, key TEXT NOT NULL,"
+              + " revision INTEGER NOT NULL, value BLOB NOT NULL,"
+              + " PRIMARY KEY (collection, key)) WITHOUT ROWID",
+          "CREATE TABLE revision_ledger (revision INTEGER PRIMARY KEY AUTOINCREMENT,"
+              + " collection TEXT NOT NULL, key TEXT NOT NULL, action TEXT NOT NULL)",
+          "CREATE TABLE intents (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
+              + " key TEXT NOT NULL UNIQUE, scope TEXT NOT NULL, kind TEXT NOT NULL,"
+              + " payload BLOB NOT NULL, active INTEGER NOT NULL, result BLOB NOT NULL)",
+          "CREATE UNIQUE INDEX one_active_intent ON intents (scope) WHERE active = 1",
+          "CREATE TABLE recovery_epoch (one INTEGER PRIMARY KEY CHECK (one = 1),"
+              + " number INTEGER NOT NULL, incarnation TEXT NOT NULL)",
+          "CREATE TABLE owners (resource TEXT PRIMARY KEY, owner TEXT NOT NULL,"
+              + " epoch INTEGER NOT NULL, generation INTEGER NOT NULL,"
+              + " token TEXT NOT NULL) WITHOUT ROWID",
+          "CREATE TABLE owned_actions (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
+              + " kind TEXT NOT NULL, subject TEXT NOT NULL, action TEXT NOT NULL,"
+              + " owner TEXT NOT NULL, epoch INTEGER NOT NULL,"
+              + " generation INTEGER NOT NULL, token TEXT NOT NULL, value BLOB NOT NULL,"
+              + " UNIQUE (kind, subject, action))",
+          "CREATE TABLE jobs (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
+              + " id TEXT NOT NULL UNIQUE, queue TEXT NOT NULL, payload BLOB NOT NULL,"
+              + " state TEXT NOT NULL, due INTEGER NOT NULL, owner TEXT NOT NULL,"
+              + " epoch INTEGER NOT NULL, generation INTEGER NOT NULL,"
+              + " token TEXT NOT NULL, progress BLOB NOT NULL,"
+              + " cancelled INTEGER NOT NULL, result BLOB NOT NULL)",
+          "CREATE INDEX unfinished_jobs ON jobs (queue, sequence) WHERE state <> 'DONE'",
+          "CREATE TABLE publications (sequence INTEGER PRIMARY KEY AUTOINCREMENT,"
+              + " id TEXT NOT NULL UNIQUE, name TEXT NOT NULL UNIQUE,"
+              + " digest BLOB NOT NULL, epoch INTEGER NOT NULL, parts INTEGER NOT NULL)",
+          "CREATE TABLE publication_sources (publication TEXT NOT NULL,"
+              + " collection TEXT NOT NULL, key TEXT NOT NULL, revision INTEGER NOT NULL,"
+              + " PRIMARY KEY (publication, collection, key)) WITHOUT ROWID",
+          "CREATE TABLE publication_parts (publication TEXT NOT NULL,"
+              + " number INTEGER NOT NULL, value BLOB NOT NULL,"
+              + " PRIMARY KEY (publication, number))");
+
+  /** The first creates the schema. Lower versions belong to builds whose databases are refused. */
+  private static final List<Migration> ALL = List.of(new Migration(3, INITIAL_SCHEMA));
 
   private Migrations() {}
 
@@ -83,7 +85,7 @@ public final class Migrations {
    * Checks, without modifying it, that a database is empty or has a supported Stillpoint schema.
    *
    * @return true if it has a schema, false if it is empty
-   * @throws DatabaseException if another program or a newer version of Stillpoint wrote it
+   * @throws DatabaseException if another program wrote it, or its format is not supported
    */
   static boolean checkSchema(Connection connection, String location)
       throws SQLException, DatabaseException {
@@ -94,22 +96,18 @@ public final class Migrations {
       throw new DatabaseException(
           location + " is another program's SQLite database: use another path.", true, null);
     }
-    requireReadable(version(connection), newest(), location);
+    requireReadable(version(connection), ALL, location);
     return true;
   }
 
-  private static void requireReadable(int current, int newest, String location)
+  private static void requireReadable(int current, List<Migration> migrations, String location)
       throws DatabaseException {
-    if (current > newest) {
-      throw new DatabaseException(
-          location
-              + " has format "
-              + current
-              + "; this version of Stillpoint reads up to format "
-              + newest
-              + ": start the newer version that wrote it.",
-          true,
-          null);
+    FormatRange readable =
+        new FormatRange(
+            migrations.get(0).version(), migrations.get(migrations.size() - 1).version());
+    Optional<String> refusal = readable.refusal(location, current);
+    if (refusal.isPresent()) {
+      throw new DatabaseException(refusal.get(), true, null);
     }
   }
 
@@ -117,7 +115,7 @@ public final class Migrations {
    * Upgrades a database to the {@link #newest} version.
    *
    * @param location identifies the database in error messages
-   * @throws DatabaseException if a newer version of Stillpoint wrote it
+   * @throws DatabaseException if its format is not supported
    */
   static void apply(Connection connection, String location) throws SQLException, DatabaseException {
     apply(connection, location, ALL);
@@ -125,13 +123,15 @@ public final class Migrations {
 
   static void apply(Connection connection, String location, List<Migration> migrations)
       throws SQLException, DatabaseException {
-    int last = migrations.get(migrations.size() - 1).version();
+
     for (Migration migration : migrations) {
       connection.execute("BEGIN IMMEDIATE");
       try {
         initializeIfEmpty(connection);
         int current = version(connection);
-        requireReadable(current, last, location);
+        if (current != NO_VERSION) {
+          requireReadable(current, migrations, location);
+        }
         if (current < migration.version()) {
           for (String statement : migration.statements()) {
             connection.executeOnce(statement);

@@ -30,7 +30,7 @@ public final class Rows {
 
   /**
    * Builds column {@code h}: the value's header followed by its CRC-32C. Values shorter than a
-   * header have no checksum. Neither do rows written by older versions, which ignore it.
+   * header are repeated whole instead.
    */
   private static byte[] header(byte[] value) {
     if (value.length < EntryHeader.LENGTH) {
@@ -64,8 +64,7 @@ public final class Rows {
   public static Bytes value(ResultSet rows, int column, String table) throws SQLException {
     byte[] header = bytes(rows, column);
     byte[] value = bytes(rows, column + 1);
-    if (header.length == CHECKSUMMED_LENGTH
-        && ByteBuffer.wrap(header).getInt(EntryHeader.LENGTH) != checksum(value)) {
+    if (!Arrays.equals(header, header(value))) {
       throw new CorruptEntryException(table);
     }
     return Bytes.wrap(value);

@@ -18,6 +18,7 @@ import io.stillpoint.api.coordination.StoreTransfer;
 import io.stillpoint.api.coordination.StoreTransfer.Contents;
 import io.stillpoint.api.coordination.StoreTransfer.Published;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.error.OutcomeUnknownException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Batch;
@@ -68,6 +69,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests what the TCK's contracts cannot reach in the generic metadata store: faults, interleavings
@@ -469,9 +472,9 @@ class GenericStoreTest {
 
   /** The file has the table's document, and then each entry's key and value, in hexadecimal. */
   @Test
-  void readsFormat1() throws IOException {
+  void readsFormat2() throws IOException {
     List<String> lines;
-    try (InputStream in = getClass().getResourceAsStream("generic-store-1.golden")) {
+    try (InputStream in = getClass().getResourceAsStream("generic-store-2.golden")) {
       lines = new String(in.readAllBytes(), StandardCharsets.US_ASCII).lines().toList();
     }
     server("creator").epoch(deadline());
@@ -508,6 +511,33 @@ class GenericStoreTest {
         new BeginResult.Busy(active), store.intents().begin("x", "s", "kind", VALUE, deadline()));
     assertEquals(Optional.of(held), store.jobs().find("held", deadline()));
     assertEquals(Optional.empty(), store.jobs().claim("q", "w", HOUR, deadline()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, earlier build of Stillpoint (format 1)", "99, has format 99"})
+  @Tag("RT-12")
+  void refusesOtherFormatUnchanged(long format, String reason) {
+    try (GenericStore creator = server("creator")) {
+      create(creator, "k");
+    }
+    byte[] header = table().document().array().clone();
+    ByteBuffer.wrap(header).putLong(format);
+    storage.alter(table().id(), table().revision(), Bytes.wrap(header), Set.of(), deadline());
+    List<StoredTable> tables = storage.tables(deadline());
+    List<Entry> entries = entries();
+
+    try (GenericStore store = server("a")) {
+      for (Executable call :
+          List.<Executable>of(
+              () -> create(store, "other"),
+              () -> store.jobs().find("j", deadline()),
+              () -> transfer(store).export(deadline()))) {
+        String message = assertThrows(InternalException.class, call).getMessage();
+        assertTrue(message.contains(reason), message);
+      }
+    }
+    assertEquals(tables, storage.tables(deadline()));
+    assertEquals(entries, entries());
   }
 
   private static Bytes hex(String digits) {

@@ -2,7 +2,6 @@ package io.stillpoint.sqlite.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,11 +71,10 @@ class DamagedValueTest {
         assertTrue(message.contains("an entry of table 'a' is damaged"), message);
       }
     }
-    // Remove the checksum, as in rows written by older versions.
+    // Losing the checksum as well must not hide the damage.
     OpenTest.run(settings.path(), "UPDATE i1 SET h = substr(h, 1, 9)");
     try (SqliteFixture started = SqliteFixture.serving(settings)) {
-      assertNotNull(started.read(table, KEY));
-      assertEquals(1, page(started, table).entries().size());
+      assertThrows(InternalException.class, () -> started.read(table, KEY));
     }
   }
 

@@ -2,6 +2,8 @@ package io.stillpoint.server.metadata;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.InternalException;
+import io.stillpoint.support.schema.FormatRange;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -14,7 +16,7 @@ import java.util.UUID;
  * @param revisionFloor every revision that a row gets from now on is higher
  */
 record Header(long epoch, String incarnation, long prefix, long revisionFloor) {
-  private static final long FORMAT = 1;
+  private static final int FORMAT = 2;
 
   /** Returns the header of contents that are not in use yet. */
   static Header unused(long revisionFloor) {
@@ -37,11 +39,10 @@ record Header(long epoch, String incarnation, long prefix, long revisionFloor) {
 
   static Header decode(Bytes document) {
     Decoder in = new Decoder(document);
-    long format = in.number();
-    if (format != FORMAT) {
-      throw new InternalException(
-          "The metadata table has format %d, but this server reads format %d. Use a newer Stillpoint."
-              .formatted(format, FORMAT));
+    Optional<String> refusal =
+        FormatRange.only(FORMAT).refusal("The database's metadata store", in.number());
+    if (refusal.isPresent()) {
+      throw new InternalException(refusal.get());
     }
     return new Header(in.number(), in.text(), in.number(), in.number());
   }

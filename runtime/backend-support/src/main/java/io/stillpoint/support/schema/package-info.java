@@ -1,0 +1,2 @@
+/** Checks the format number of a database before it is used. */
+package io.stillpoint.support.schema;
