@@ -149,6 +149,8 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
         serve(new Databases(database, database, steps::beforeDrop));
       }
     } else {
+      // Opening the catalog writes to it, which must not happen if the other half is refused.
+      Database.requireReadable(settings.instance(), settings.address(), dataPrimary);
       try (Database catalog =
               Database.open(
                   settings.instance(),

@@ -81,12 +81,15 @@ public record Relation(String name, int prefix) implements Comparable<Relation> 
     return all;
   }
 
+  /**
+   * The primary key is the replica identity, without which a published relation rejects updates.
+   */
   static List<String> createStatements(String name) {
     return List.of(
         "CREATE TABLE "
             + name
             + " (p bytea NOT NULL, t bytea NOT NULL, d bytea NOT NULL, w bytea NOT NULL,"
-            + " v bytea NOT NULL, UNIQUE (p, d))",
+            + " v bytea NOT NULL, PRIMARY KEY (p, d))",
         "ALTER TABLE "
             + name
             + " ALTER COLUMN p SET STORAGE PLAIN, ALTER COLUMN d SET STORAGE PLAIN,"

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * 2,704-byte limit of a B-tree tuple.
  *
  * <p>Column {@code p} holds a prefix of up to {@value #PREFIX_BYTES} bytes, {@code t} the tail, and
- * {@code d} a digest of the tail. Keys sort by {@code (p, t)}, and the unique index covers {@code
+ * {@code d} a digest of the tail. Keys sort by {@code (p, t)}, and the primary key covers {@code
  * (p, d)}. Callers must not modify the returned arrays.
  */
 public final class StoredKey implements Comparable<StoredKey> {

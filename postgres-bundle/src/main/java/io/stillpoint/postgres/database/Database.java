@@ -126,11 +126,31 @@ public final class Database implements AutoCloseable {
   public static boolean isInitialized(String instance, Address address, PrimaryMark primary)
       throws DatabaseException {
     try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
-      String table = address.schema() + ".migrations";
-      return Sql.queryText(connection, "SELECT to_regclass('" + table + "')") != null;
+      return hasSchema(connection, address);
     } catch (SQLException e) {
       throw SqlErrors.connectionFailure(e, address);
     }
+  }
+
+  /**
+   * Checks that a database is empty or has a supported format. Changes nothing.
+   *
+   * @throws DatabaseException if it has another format, or is unreachable
+   */
+  public static void requireReadable(String instance, Address address, PrimaryMark primary)
+      throws DatabaseException {
+    try (Connection connection = findPrimary(instance, address, primary).openStateless()) {
+      if (hasSchema(connection, address)) {
+        Migrations.readableVersion(connection, address);
+      }
+    } catch (SQLException e) {
+      throw SqlErrors.connectionFailure(e, address);
+    }
+  }
+
+  private static boolean hasSchema(Connection connection, Address address) throws SQLException {
+    String table = address.schema() + ".migrations";
+    return Sql.queryText(connection, "SELECT to_regclass('" + table + "')") != null;
   }
 
   private static ConnectionFactory findPrimary(String instance, Address address, PrimaryMark mark)

@@ -180,6 +180,7 @@ public final class MembershipLock implements AutoCloseable {
       }
       statement.execute("SET lock_timeout = 3000");
       lockedRelation = lockRelation(candidate);
+      requireReadable(candidate);
       backendPid = SessionPooling.backendPid(candidate);
       boolean alone = isTrue(statement, "SELECT pg_try_advisory_lock" + LOCK);
       // Blocks while another server holds the exclusive lock to raise the epoch.
@@ -197,6 +198,23 @@ public final class MembershipLock implements AutoCloseable {
       if (!joined) {
         candidate.close();
       }
+    }
+  }
+
+  /** Keeps this server from a dump in another format that was restored while it was running. */
+  private void requireReadable(Connection candidate) throws SQLException, DatabaseException {
+    try {
+      if (Migrations.readableVersion(candidate, address) == Migrations.NO_VERSION) {
+        throw new DatabaseException(
+            "The "
+                + address.location()
+                + " has no format number, as during a restore. The instance reconnects automatically.",
+            true,
+            null);
+      }
+    } catch (DatabaseException e) {
+      factory.restrictPool(null);
+      throw e;
     }
   }
 

@@ -1,11 +1,13 @@
 package io.stillpoint.postgres.database;
 
+import io.stillpoint.support.schema.FormatRange;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +19,14 @@ final class Migrations {
   /**
    * The statements that upgrade the schema by one version.
    *
-   * @param version the resulting version, starting at 1
+   * @param version the resulting version
    */
   record Migration(int version, List<String> statements) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Migrations.class);
+
+  /** The version of a schema whose {@code migrations} table is empty. */
+  static final int NO_VERSION = 0;
 
   /** The first key of the migration lock. The second key is a hash of the schema name. */
   private static final int LOCK_CLASS = 0x5374506D;
@@ -56,75 +61,66 @@ final class Migrations {
       END LOOP;
     END $$""";
 
-  private static final List<Migration> ALL =
+  private static final List<String> INITIAL_SCHEMA =
       List.of(
-          new Migration(
-              1,
-              List.of(
-                  "CREATE TABLE meta (name text PRIMARY KEY, value text NOT NULL)",
-                  "CREATE TABLE tables (id uuid PRIMARY KEY, account text COLLATE \"C\" NOT NULL,"
-                      + " name text COLLATE \"C\" NOT NULL, revision bigint NOT NULL,"
-                      + " state text NOT NULL, spaces integer[] NOT NULL,"
-                      + " document bytea NOT NULL, UNIQUE (account, name))",
-                  "CREATE TABLE fence (table_id uuid PRIMARY KEY, revision bigint NOT NULL,"
-                      + " state text NOT NULL, spaces integer[] NOT NULL)",
-                  "CREATE TABLE reclaim (relation text PRIMARY KEY, table_id uuid NOT NULL,"
-                      + " due timestamptz NOT NULL)",
-                  "CREATE INDEX reclaim_by_table ON reclaim (table_id)")),
-          new Migration(
-              2,
-              List.of(
-                  "CREATE TABLE revisions (collection text COLLATE \"C\" NOT NULL,"
-                      + " key text COLLATE \"C\" NOT NULL, revision bigint NOT NULL,"
-                      + " value bytea NOT NULL, PRIMARY KEY (collection, key))",
-                  "CREATE TABLE revision_ledger ("
-                      + "revision bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
-                      + " collection text NOT NULL, key text NOT NULL, action text NOT NULL)",
-                  "CREATE TABLE intents (sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
-                      + " key text NOT NULL UNIQUE, scope text NOT NULL, kind text NOT NULL,"
-                      + " payload bytea NOT NULL, active boolean NOT NULL,"
-                      + " result bytea NOT NULL)",
-                  "CREATE UNIQUE INDEX one_active_intent ON intents (scope) WHERE active")),
-          new Migration(
-              3,
-              List.of(
-                  "CREATE TABLE recovery_epoch (one boolean PRIMARY KEY CHECK (one),"
-                      + " number bigint NOT NULL, incarnation text NOT NULL,"
-                      + " identity text NOT NULL)",
-                  "CREATE TABLE owners (resource text COLLATE \"C\" PRIMARY KEY,"
-                      + " owner text NOT NULL, epoch bigint NOT NULL, generation bigint NOT NULL,"
-                      + " token text NOT NULL)",
-                  "CREATE TABLE owned_actions ("
-                      + "sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
-                      + " kind text NOT NULL, subject text COLLATE \"C\" NOT NULL,"
-                      + " action text COLLATE \"C\" NOT NULL, owner text NOT NULL,"
-                      + " epoch bigint NOT NULL, generation bigint NOT NULL, token text NOT NULL,"
-                      + " value bytea NOT NULL, UNIQUE (kind, subject, action))",
-                  "CREATE INDEX actions_in_order ON owned_actions (kind, subject, sequence)",
-                  "CREATE TABLE jobs (sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
-                      + " id text COLLATE \"C\" NOT NULL UNIQUE, queue text COLLATE \"C\" NOT NULL,"
-                      + " payload bytea NOT NULL, state text NOT NULL, due timestamptz NOT NULL,"
-                      + " owner text NOT NULL, epoch bigint NOT NULL, generation bigint NOT NULL,"
-                      + " token text NOT NULL, progress bytea NOT NULL,"
-                      + " cancelled boolean NOT NULL, result bytea NOT NULL)",
-                  "CREATE INDEX unfinished_jobs ON jobs (queue, sequence) WHERE state <> 'DONE'",
-                  "CREATE TABLE publications ("
-                      + "sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
-                      + " id text COLLATE \"C\" NOT NULL UNIQUE,"
-                      + " name text COLLATE \"C\" NOT NULL UNIQUE, digest bytea NOT NULL,"
-                      + " epoch bigint NOT NULL, parts integer NOT NULL)",
-                  "CREATE TABLE publication_sources (publication text COLLATE \"C\" NOT NULL,"
-                      + " collection text COLLATE \"C\" NOT NULL, key text COLLATE \"C\" NOT NULL,"
-                      + " revision bigint NOT NULL, PRIMARY KEY (publication, collection, key))",
-                  "CREATE TABLE publication_parts (publication text COLLATE \"C\" NOT NULL,"
-                      + " number integer NOT NULL, value bytea NOT NULL,"
-                      + " PRIMARY KEY (publication, number))")),
-          new Migration(
-              4,
-              List.of(
-                  "CREATE TABLE pending (table_id uuid PRIMARY KEY, revision bigint NOT NULL,"
-                      + " spaces integer[] NOT NULL, document bytea NOT NULL)")),
-          new Migration(5, List.of(WRITE_ITEMS)));
+          "CREATE TABLE meta (name text PRIMARY KEY, value text NOT NULL)",
+          "CREATE TABLE tables (id uuid PRIMARY KEY, account text COLLATE \"C\" NOT NULL,"
+              + " name text COLLATE \"C\" NOT NULL, revision bigint NOT NULL,"
+              + " state text NOT NULL, spaces integer[] NOT NULL,"
+              + " document bytea NOT NULL, UNIQUE (account, name))",
+          "CREATE TABLE fence (table_id uuid PRIMARY KEY, revision bigint NOT NULL,"
+              + " state text NOT NULL, spaces integer[] NOT NULL)",
+          "CREATE TABLE reclaim (relation text PRIMARY KEY, table_id uuid NOT NULL,"
+              + " due timestamptz NOT NULL)",
+          "CREATE INDEX reclaim_by_table ON reclaim (table_id)",
+          "CREATE TABLE revisions (collection text COLLATE \"C\" NOT NULL,"
+              + " key text COLLATE \"C\" NOT NULL, revision bigint NOT NULL,"
+              + " value bytea NOT NULL, PRIMARY KEY (collection, key))",
+          "CREATE TABLE revision_ledger ("
+              + "revision bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
+              + " collection text NOT NULL, key text NOT NULL, action text NOT NULL)",
+          "CREATE TABLE intents (sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
+              + " key text NOT NULL UNIQUE, scope text NOT NULL, kind text NOT NULL,"
+              + " payload bytea NOT NULL, active boolean NOT NULL,"
+              + " result bytea NOT NULL)",
+          "CREATE UNIQUE INDEX one_active_intent ON intents (scope) WHERE active",
+          "CREATE TABLE recovery_epoch (one boolean PRIMARY KEY CHECK (one),"
+              + " number bigint NOT NULL, incarnation text NOT NULL,"
+              + " identity text NOT NULL)",
+          "CREATE TABLE owners (resource text COLLATE \"C\" PRIMARY KEY,"
+              + " owner text NOT NULL, epoch bigint NOT NULL, generation bigint NOT NULL,"
+              + " token text NOT NULL)",
+          "CREATE TABLE owned_actions ("
+              + "sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
+              + " kind text NOT NULL, subject text COLLATE \"C\" NOT NULL,"
+              + " action text COLLATE \"C\" NOT NULL, owner text NOT NULL,"
+              + " epoch bigint NOT NULL, generation bigint NOT NULL, token text NOT NULL,"
+              + " value bytea NOT NULL, UNIQUE (kind, subject, action))",
+          "CREATE INDEX actions_in_order ON owned_actions (kind, subject, sequence)",
+          "CREATE TABLE jobs (sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
+              + " id text COLLATE \"C\" NOT NULL UNIQUE, queue text COLLATE \"C\" NOT NULL,"
+              + " payload bytea NOT NULL, state text NOT NULL, due timestamptz NOT NULL,"
+              + " owner text NOT NULL, epoch bigint NOT NULL, generation bigint NOT NULL,"
+              + " token text NOT NULL, progress bytea NOT NULL,"
+              + " cancelled boolean NOT NULL, result bytea NOT NULL)",
+          "CREATE INDEX unfinished_jobs ON jobs (queue, sequence) WHERE state <> 'DONE'",
+          "CREATE TABLE publications ("
+              + "sequence bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,"
+              + " id text COLLATE \"C\" NOT NULL UNIQUE,"
+              + " name text COLLATE \"C\" NOT NULL UNIQUE, digest bytea NOT NULL,"
+              + " epoch bigint NOT NULL, parts integer NOT NULL)",
+          "CREATE TABLE publication_sources (publication text COLLATE \"C\" NOT NULL,"
+              + " collection text COLLATE \"C\" NOT NULL, key text COLLATE \"C\" NOT NULL,"
+              + " revision bigint NOT NULL, PRIMARY KEY (publication, collection, key))",
+          "CREATE TABLE publication_parts (publication text COLLATE \"C\" NOT NULL,"
+              + " number integer NOT NULL, value bytea NOT NULL,"
+              + " PRIMARY KEY (publication, number))",
+          "CREATE TABLE pending (table_id uuid PRIMARY KEY, revision bigint NOT NULL,"
+              + " spaces integer[] NOT NULL, document bytea NOT NULL)",
+          WRITE_ITEMS);
+
+  /** The first creates the schema. Lower versions belong to builds whose databases are refused. */
+  private static final List<Migration> ALL = List.of(new Migration(6, INITIAL_SCHEMA));
 
   private Migrations() {}
 
@@ -136,7 +132,8 @@ final class Migrations {
   /**
    * Upgrades the schema to {@link #latestVersion}, creating it if necessary.
    *
-   * @throws DatabaseException if the schema has a newer version or belongs to another application
+   * @throws DatabaseException if the schema has an unsupported version or belongs to another
+   *     application
    */
   static void apply(Connection connection, Address address) throws SQLException, DatabaseException {
     apply(connection, address, ALL);
@@ -166,25 +163,13 @@ final class Migrations {
 
   static void apply(Connection connection, Address address, List<Migration> migrations)
       throws SQLException, DatabaseException {
-    int newest = migrations.get(migrations.size() - 1).version();
+
     for (Migration migration : migrations) {
       connection.setAutoCommit(false);
       try (Statement statement = connection.createStatement()) {
         lock(connection, address);
         initializeSchema(connection, statement, address);
-        int current = version(statement);
-        if (current > newest) {
-          throw new DatabaseException(
-              "The "
-                  + address.location()
-                  + " has format "
-                  + current
-                  + "; this version of Stillpoint reads up to format "
-                  + newest
-                  + ": start the newer version that wrote it.",
-              false,
-              null);
-        }
+        int current = readableVersion(connection, address, migrations);
         if (current < migration.version()) {
           for (String sql : migration.statements()) {
             statement.execute(sql);
@@ -245,11 +230,32 @@ final class Migrations {
     }
   }
 
-  private static int version(Statement statement) throws SQLException {
-    try (ResultSet rows =
-        statement.executeQuery("SELECT coalesce(max(version), 0) FROM migrations")) {
-      rows.next();
-      return rows.getInt(1);
+  /**
+   * Returns the version of an existing schema, or {@link #NO_VERSION}. Changes nothing.
+   *
+   * @throws DatabaseException if this release can neither read nor migrate that version
+   */
+  static int readableVersion(Connection connection, Address address)
+      throws SQLException, DatabaseException {
+    return readableVersion(connection, address, ALL);
+  }
+
+  private static int readableVersion(
+      Connection connection, Address address, List<Migration> migrations)
+      throws SQLException, DatabaseException {
+    String stored =
+        Sql.queryText(connection, "SELECT max(version) FROM " + address.schema() + ".migrations");
+    if (stored == null) {
+      return NO_VERSION;
     }
+    int version = Integer.parseInt(stored);
+    FormatRange readable =
+        new FormatRange(
+            migrations.get(0).version(), migrations.get(migrations.size() - 1).version());
+    Optional<String> refusal = readable.refusal("The " + address.location(), version);
+    if (refusal.isPresent()) {
+      throw new DatabaseException(refusal.get(), false, null);
+    }
+    return version;
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.TestAddresses;
+import io.stillpoint.postgres.database.Migrations.Migration;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -55,10 +56,11 @@ class MigrationsTest {
         address.sslRootCertificate());
   }
 
-  private int versions(String schema) throws SQLException {
+  private int version(String schema) throws SQLException {
     try (Connection connection = TestServer.connect(name);
         Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT count(*) FROM " + schema + ".migrations")) {
+        ResultSet rows =
+            statement.executeQuery("SELECT max(version) FROM " + schema + ".migrations")) {
       rows.next();
       return rows.getInt(1);
     }
@@ -85,7 +87,7 @@ class MigrationsTest {
     } finally {
       pool.shutdownNow();
     }
-    assertEquals(Migrations.latestVersion(), versions("stillpoint"));
+    assertEquals(Migrations.latestVersion(), version("stillpoint"));
   }
 
   @Test
@@ -95,7 +97,22 @@ class MigrationsTest {
     Database.open(
             "two", with(address, name, "postgres", "other"), 2, null, new PrimaryMark(null, false))
         .close();
-    assertEquals(Migrations.latestVersion(), versions("other"));
+    assertEquals(Migrations.latestVersion(), version("other"));
+  }
+
+  @Test
+  @Tag("RT-12")
+  void appliesOnlyTheMissingMigration() throws Exception {
+    Migration create = new Migration(10, List.of("CREATE TABLE a AS SELECT 1 AS n"));
+    Migration change = new Migration(11, List.of("UPDATE a SET n = n + 1"));
+    try (Connection connection = TestServer.connect(name)) {
+      connection.setSchema("stillpoint");
+      Migrations.apply(connection, TestAddresses.of(name), List.of(create));
+      Migrations.apply(connection, TestAddresses.of(name), List.of(create, change));
+      Migrations.apply(connection, TestAddresses.of(name), List.of(create, change));
+      assertEquals("2", Sql.queryText(connection, "SELECT n FROM a"));
+    }
+    assertEquals(11, version("stillpoint"));
   }
 
   @Test

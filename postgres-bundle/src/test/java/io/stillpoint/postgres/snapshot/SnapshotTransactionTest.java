@@ -262,7 +262,7 @@ class SnapshotTransactionTest {
             + relation
             + " DROP CONSTRAINT "
             + relation.replace("stillpoint.", "")
-            + "_p_d_key");
+            + "_pkey");
     try (TableSnapshot snapshot = fixture.open("Cities")) {
       assertFalse(snapshot.keyOrdered(), "[PG-9/unordered] no order is claimed without its index");
       List<Entry> entries = TableFixture.drain(snapshot.items());

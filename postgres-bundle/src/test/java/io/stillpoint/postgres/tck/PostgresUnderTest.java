@@ -53,6 +53,8 @@ final class PostgresUnderTest implements BackendUnderTest {
   private PostgresUnderTest(Path folder, String catalog) {
     this.folder = folder;
     this.catalog = catalog;
+    // With a publication, PostgreSQL rejects changes to a relation that has no replica identity.
+    databases().forEach(name -> TestServer.execute(name, "CREATE PUBLICATION p FOR ALL TABLES"));
   }
 
   static PostgresUnderTest shared() throws IOException {

@@ -12,6 +12,9 @@ import java.util.List;
 @SuppressWarnings("StringConcatToTextBlock")
 public final class MatrixMutants {
 
+  /** The version of the migration that {@link #nextRelease} adds. */
+  static final int ADDED_MIGRATION = 99;
+
   private static final String PAUSE =
       "      System.out.println(\"paused\");\n"
           + "      while (connection != null) {\n"
@@ -33,7 +36,7 @@ public final class MatrixMutants {
                 noMigrationLock(),
                 pauseBeforePart5(),
                 pauseBeforeCommit(),
-                pauseInMigration2(),
+                pauseInMigration(),
                 defaultIsolation(null)));
     all.addAll(GenericStoreRows.mutants());
     for (Store store : Store.sql()) {
@@ -269,19 +272,32 @@ public final class MatrixMutants {
             PAUSE + "return new PublishResult.Created(");
   }
 
-  /** Prints {@code paused} and blocks before recording the second migration. */
-  static Mutant pauseInMigration2() {
-    return sqlite("pause in migration 2")
+  /** Adds a migration that creates the tables {@code added_a} and {@code added_b}. */
+  static Mutant nextRelease(Store store) {
+    return (store == Store.SQLITE ? sqlite("next release") : postgres("next release"))
+        .edit(
+            "database/Migrations.java",
+            "INITIAL_SCHEMA));",
+            "INITIAL_SCHEMA), new Migration("
+                + ADDED_MIGRATION
+                + ", List.of(\"CREATE TABLE added_a (n int)\", \"CREATE TABLE added_b (n int)\")));");
+  }
+
+  /** Prints {@code paused} and blocks before recording the added migration. */
+  static Mutant pauseInMigration() {
+    return nextRelease(Store.SQLITE)
         .edit(
             "database/Migrations.java",
             "          record(connection, migration.version());\n",
-            "          if (migration.version() == 2) {\n"
+            "          if (migration.version() == "
+                + ADDED_MIGRATION
+                + ") {\n"
                 + PAUSE
                 + "          }\n"
                 + "          record(connection, migration.version());\n");
   }
 
-  /** Prints {@code fails} and throws before recording a migration. */
+  /** Prints {@code fails} and throws before recording the added migration. */
   static Mutant failInMigration(Store store) {
     String fails =
         "          if (migration.version() == %d) {\n"
@@ -290,11 +306,8 @@ public final class MatrixMutants {
             + "          }\n";
     String recordsSqlite = "          record(connection, migration.version());\n";
     String recordsPostgres = "          statement.execute(\"INSERT INTO migrations VALUES (\"";
-    return store == Store.SQLITE
-        ? sqlite("fails in migration 2")
-            .edit("database/Migrations.java", recordsSqlite, fails.formatted(2) + recordsSqlite)
-        : postgres("fails in migration 3")
-            .edit(
-                "database/Migrations.java", recordsPostgres, fails.formatted(3) + recordsPostgres);
+    String records = store == Store.SQLITE ? recordsSqlite : recordsPostgres;
+    return nextRelease(store)
+        .edit("database/Migrations.java", records, fails.formatted(ADDED_MIGRATION) + records);
   }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * COORD-6 rows: a migration is applied atomically and once, even if its runners race, fail or are
- * killed.
+ * killed. The interrupted migration is that of {@link MatrixMutants#nextRelease}.
  */
 final class MigrationRows {
   private static final String SQLITE_VERSIONS =
@@ -16,19 +16,19 @@ final class MigrationRows {
   private static final String VERSIONS =
       "SELECT string_agg(version::text, ',' ORDER BY version) FROM stillpoint.migrations";
 
-  private static final String ALL_POSTGRES_VERSIONS = "1,2,3,4,5";
-
   private MigrationRows() {}
 
   static List<Row> of(Store store) {
     List<Row> rows = new ArrayList<>();
+    String current = store == Store.SQLITE ? "3" : "6";
+    String migrated = current + "," + MatrixMutants.ADDED_MIGRATION;
     rows.add(
         new Row(
             "COORD-6",
             "fresh",
             store,
             null,
-            Map.of("versions", store == Store.SQLITE ? "1,2" : ALL_POSTGRES_VERSIONS),
+            Map.of("versions", current),
             run -> {
               run.client();
               run.observeQuery("versions", store == Store.SQLITE ? SQLITE_VERSIONS : VERSIONS);
@@ -39,15 +39,7 @@ final class MigrationRows {
             "fail-then-rerun",
             store,
             null,
-            store == Store.SQLITE
-                ? Map.of("versions", "1", "tables of the failed migration", "0", "after", "1,2")
-                : Map.of(
-                    "versions",
-                    "1,2",
-                    "tables of the failed migration",
-                    "0",
-                    "after",
-                    ALL_POSTGRES_VERSIONS),
+            Map.of("versions", current, "tables of the failed migration", "0", "after", migrated),
             MigrationRows::failedRunner));
     if (store == Store.SQLITE) {
       rows.add(
@@ -57,7 +49,14 @@ final class MigrationRows {
               store,
               null,
               Map.of(
-                  "client", "137", "versions", "1", "tables of migration 2", "0", "after", "1,2"),
+                  "client",
+                  "137",
+                  "versions",
+                  current,
+                  "tables of the migration",
+                  "0",
+                  "after",
+                  migrated),
               MigrationRows::killedSqliteRunner));
     } else {
       rows.add(
@@ -66,13 +65,7 @@ final class MigrationRows {
                   "concurrent",
                   store,
                   null,
-                  Map.of(
-                      "runners started",
-                      "4",
-                      "versions",
-                      ALL_POSTGRES_VERSIONS,
-                      "failed transactions",
-                      "0"),
+                  Map.of("runners started", "4", "versions", current, "failed transactions", "0"),
                   MigrationRows::runners)
               .onOwnServer());
       rows.add(
@@ -81,13 +74,7 @@ final class MigrationRows {
                   "concurrent-control",
                   store,
                   MatrixMutants.noMigrationLock(),
-                  Map.of(
-                      "runners started",
-                      "4",
-                      "versions",
-                      ALL_POSTGRES_VERSIONS,
-                      "failed transactions",
-                      ">0"),
+                  Map.of("runners started", "4", "versions", current, "failed transactions", ">0"),
                   MigrationRows::runners)
               .onOwnServer());
       rows.add(
@@ -100,11 +87,11 @@ final class MigrationRows {
                       "client",
                       "137",
                       "versions",
-                      "1,2",
-                      "tables of migration 3",
+                      current,
+                      "tables of the migration",
                       "0",
                       "after",
-                      ALL_POSTGRES_VERSIONS),
+                      migrated),
                   MigrationRows::killedRunner)
               .onOwnServer());
     }
@@ -154,17 +141,17 @@ final class MigrationRows {
         "tables of the failed migration",
         "SELECT count(*) FROM "
             + (store == Store.SQLITE ? "sqlite_schema WHERE name" : "pg_tables WHERE tablename")
-            + " IN ('recovery_epoch', 'owners', 'jobs')");
+            + " IN ('added_a', 'added_b')");
     if (store == Store.SQLITE) {
       // Release the file for the next process.
       client.kill();
     }
-    run.client();
+    run.client(MatrixMutants.nextRelease(run.row().store()));
     run.observeQuery("after", versions);
   }
 
   private static void killedSqliteRunner(Run run) throws Exception {
-    WorkerProcess client = run.launch(MatrixMutants.pauseInMigration2());
+    WorkerProcess client = run.launch(MatrixMutants.pauseInMigration());
     if (!"paused".equals(client.receive())) {
       throw new AssertionError("the client did not pause");
     }
@@ -172,16 +159,16 @@ final class MigrationRows {
     run.observe("client", client.exitStatus());
     run.observeQuery("versions", SQLITE_VERSIONS);
     run.observeQuery(
-        "tables of migration 2",
-        "SELECT count(*) FROM sqlite_schema WHERE name IN ('recovery_epoch', 'owners', 'jobs')");
-    run.client();
+        "tables of the migration",
+        "SELECT count(*) FROM sqlite_schema WHERE name IN ('added_a', 'added_b')");
+    run.client(MatrixMutants.nextRelease(run.row().store()));
     run.observeQuery("after", SQLITE_VERSIONS);
   }
 
   private static void killedRunner(Run run) throws Exception {
     run.inject(
         "CREATE FUNCTION public.hold() RETURNS event_trigger LANGUAGE plpgsql AS"
-            + " 'BEGIN IF to_regclass(''stillpoint.jobs'') IS NOT NULL THEN"
+            + " 'BEGIN IF to_regclass(''stillpoint.added_b'') IS NOT NULL THEN"
             + " PERFORM pg_advisory_xact_lock_shared(7); END IF; END'");
     run.inject(
         "CREATE EVENT TRIGGER hold ON ddl_command_end WHEN TAG IN ('CREATE TABLE')"
@@ -189,7 +176,7 @@ final class MigrationRows {
     try (var holder = run.connect();
         var lock = holder.createStatement()) {
       lock.execute("SELECT pg_advisory_lock(7)");
-      WorkerProcess client = run.launch();
+      WorkerProcess client = run.launch(MatrixMutants.nextRelease(Store.POSTGRES));
       run.await(
           "SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)"
               + " WHERE l.locktype = 'advisory' AND l.objid = 7 AND NOT l.granted"
@@ -204,10 +191,10 @@ final class MigrationRows {
         "0");
     run.observeQuery("versions", VERSIONS);
     run.observeQuery(
-        "tables of migration 3",
+        "tables of the migration",
         "SELECT count(*) FROM pg_tables WHERE schemaname = 'stillpoint'"
-            + " AND tablename IN ('recovery_epoch', 'owners', 'jobs')");
-    run.client();
+            + " AND tablename IN ('added_a', 'added_b')");
+    run.client(MatrixMutants.nextRelease(run.row().store()));
     run.observeQuery("after", VERSIONS);
   }
 }

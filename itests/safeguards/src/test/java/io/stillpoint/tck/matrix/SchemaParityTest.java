@@ -74,10 +74,9 @@ class SchemaParityTest {
     try (Run run =
         new Run(row, storeFolder, new ScratchServer(TestAddresses.of("postgres"), true), false)) {
       run.client();
-      int versions = Integer.parseInt(run.query("SELECT count(*) FROM migrations"));
       assertEquals(
-          "1/" + versions,
-          run.query("SELECT min(version) || '/' || max(version) FROM migrations"),
+          run.query("SELECT count(*) FROM migrations"),
+          run.query("SELECT max(version) - min(version) + 1 FROM migrations"),
           "a gap in the versions of " + store.title());
       return lines(run.query(sql));
     }
