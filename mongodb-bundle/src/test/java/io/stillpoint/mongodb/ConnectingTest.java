@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the status that an instance reports for each kind of deployment and configuration. */
@@ -121,6 +122,52 @@ class ConnectingTest {
       assertThrows(
           TransientException.class, () -> instance.storage().tables(TableFixture.deadline()));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, earlier build", "2, earlier build", "3, earlier build", "99, newer version"})
+  @Tag("RT-12")
+  void refusesOtherFormatUnchanged(int format, String writer) {
+    try (MongoInstance instance = MongoInstances.open("test", database)) {
+      instance
+          .storage()
+          .create(TableFixture.newTable(TableId.random(), 1), TableFixture.deadline());
+    }
+    // An instance that served would drop this table.
+    changeCatalog("{_id: /^table:/}", "{state: 'DELETING'}");
+    changeCatalog("{_id: 'layout'}", "{value: " + format + "}");
+    BsonDocument before = collectionHashes();
+    try (MongoInstance instance = start(MongoTestServer.uri())) {
+      awaitStatus("FAILED .*" + database + ".*" + writer + ".*");
+      MongoProcess.await("the instance has tried again", () -> statuses.size() > 1);
+      assertThrows(
+          TransientException.class, () -> instance.storage().tables(TableFixture.deadline()));
+    }
+    assertEquals(before, collectionHashes());
+  }
+
+  @Test
+  @Tag("RT-12")
+  void stopsServingDatabaseThatWasRestoredInEarlierFormat() {
+    try (MongoInstance instance = start(MongoTestServer.uri())) {
+      awaitStatus("SERVING.*");
+      changeCatalog("{_id: 'layout'}", "{value: 1}");
+      awaitStatus("FAILED .*earlier build.*");
+      assertThrows(
+          TransientException.class, () -> instance.storage().tables(TableFixture.deadline()));
+    }
+  }
+
+  private void changeCatalog(String filter, String fields) {
+    MongoTestServer.database(database)
+        .getCollection("catalog")
+        .updateOne(BsonDocument.parse(filter), BsonDocument.parse("{$set: " + fields + "}"));
+  }
+
+  private BsonDocument collectionHashes() {
+    return MongoTestServer.database(database)
+        .runCommand(BsonDocument.parse("{dbHash: 1}"), BsonDocument.class)
+        .getDocument("collections");
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the cost of a segment, and its documents that an older server wrote without a bucket. */
+/** Tests the cost of a segment. */
 @Tag("DDB-3")
 @Tag("ci")
 class SegmentIndexTest extends TableFixture {
@@ -49,16 +49,11 @@ class SegmentIndexTest extends TableFixture {
     return Stages.await(storage.range(request, deadline())).entries();
   }
 
-  private void removeBuckets() {
-    collection().updateMany(new BsonDocument(), BsonDocument.parse("{$unset: {hb: 1}}"));
-  }
-
   @Test
-  void readsOnlyItsPageAndFindsDocumentsWithoutBucket() {
+  void readsOnlyItsPage() {
     List<Entry> entries = IntStream.range(1000, 4000).mapToObj(i -> entry(key("k" + i))).toList();
     List<Entry> expected = entries.stream().filter(entry -> SEGMENT.contains(entry.key())).toList();
     storage.load(table.at(), Spaces.ITEMS, entries, deadline());
-    removeBuckets();
     AtomicReference<BsonDocument> indexed = new AtomicReference<>();
     onReply =
         (command, reply) -> {
@@ -81,9 +76,6 @@ class SegmentIndexTest extends TableFixture {
         stats.getNumber("totalKeysExamined").intValue()
             < 150 * (cluster() == null ? 1 : cluster().shards().size()),
         stats::toJson);
-    assertEquals(expected, scan(3000));
-
-    removeBuckets();
     assertEquals(expected, scan(3000));
   }
 }

@@ -223,13 +223,10 @@ class ShardedTest extends TableFixture {
 
   @Test
   void readsAndDeletesOutboxOnAllShards() {
-    assertDrainsOutbox(tableCollections().get(0), cluster.shards().size());
-  }
-
-  private void assertDrainsOutbox(String collection, int shardsWithEntries) {
+    String collection = tableCollections().get(0);
     List<String> items = IntStream.range(10, 34).mapToObj(i -> "item" + i).toList();
     items.forEach(item -> assertInstanceOf(Applied.class, insertWithStream(item)));
-    assertEquals(shardsWithEntries, shardsWithOutboxEntries(collection));
+    assertEquals(cluster.shards().size(), shardsWithOutboxEntries(collection));
     cluster.moveHalfOfChunk(database + "." + collection, new Random(1));
     List<Entry> entries = outbox();
     assertEquals(
@@ -276,48 +273,6 @@ class ShardedTest extends TableFixture {
         CommitOutcome.Mismatch.class, insertWithStream("before"), "[MONGO-7/guarded-check]");
     beforeNext("update", () -> leaveNote.accept("during"));
     assertInstanceOf(CommitOutcome.Mismatch.class, insertWithStream("during"));
-  }
-
-  private MongoCollection<BsonDocument> catalog() {
-    return direct().getCollection("catalog", BsonDocument.class);
-  }
-
-  private int layout() {
-    return catalog()
-        .find(BsonDocument.parse("{_id: 'layout'}"))
-        .first()
-        .getInt32("value")
-        .getValue();
-  }
-
-  /** Such a bundle reads only layouts 1 and 2, and compares the fence with the plain revision. */
-  @Test
-  void keepsBundleOfLayout2FromTableWithSpreadOutbox() {
-    otherServer();
-    assertEquals(3, layout());
-    table = storage.alter(table.id(), 1, Bytes.EMPTY, table.spaces(), deadline());
-    assertEquals(0, collection().countDocuments(BsonDocument.parse("{revision: {$gt: 0}}")));
-  }
-
-  @Test
-  void keepsFormatOfTableFromLayout2() {
-    NewTable old = secondTable();
-    String collection = "t_" + "0".repeat(32) + "_" + "0".repeat(16) + "_s";
-    catalog().replaceOne(BsonDocument.parse("{_id: 'layout'}"), BsonDocument.parse("{value: 2}"));
-    catalog()
-        .insertOne(
-            BsonDocument.parse(
-                "{_id: 'new:%s', value: {collection: '%s', dropAt: %d}}"
-                    .formatted(old.id(), collection, Long.MAX_VALUE)));
-    storage = otherServer();
-    table = storage.create(old, deadline());
-    assertDrainsOutbox(collection, 1);
-    assertEquals(2, layout());
-    assertEquals(
-        0,
-        direct()
-            .getCollection(collection)
-            .countDocuments(BsonDocument.parse("{revision: {$lt: 1}}")));
   }
 
   @Test

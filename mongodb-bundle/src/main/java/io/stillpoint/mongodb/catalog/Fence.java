@@ -7,7 +7,6 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.mongodb.database.DocumentReader;
-import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -63,22 +62,9 @@ public final class Fence {
     return Stream.concat(stripeIds(record.stripes()), readIds(record.stripes())).toList();
   }
 
-  /**
-   * Returns a revision as the table's fence stores it. A bundle from before layout version 3 would
-   * look for the whole outbox on one shard, and lose the other change records. The sign makes all
-   * its calls fail the fence, even if it was connected before the table was created.
-   */
-  private static long stored(TableRecord record, long revision) {
-    return ShardKey.spreadsOutbox(record.collection()) ? -revision : revision;
-  }
-
-  private static long stored(TableRecord record) {
-    return stored(record, record.table().revision());
-  }
-
   /** Returns whether a fence document, which is null if missing, has the record's revision. */
   public static boolean matches(@Nullable BsonDocument fence, TableRecord record) {
-    return fence != null && fence.getNumber("revision").longValue() == stored(record);
+    return fence != null && fence.getNumber("revision").longValue() == record.table().revision();
   }
 
   /** Reads the fence and returns whether it has the record's revision. */
@@ -104,7 +90,7 @@ public final class Fence {
             "_id",
             stripe,
             "revision",
-            stored(record),
+            record.table().revision(),
             "$expr",
             document("$lt", List.of("$pausedUntil", "$$NOW")));
     return document("q", filter, "u", document("$inc", document("writes", 1L)));
@@ -122,7 +108,8 @@ public final class Fence {
     long millis = Math.min(MAX_PAUSE_MILLIS, deadline.remainingNanos() / 1_000_000);
     BsonDocument pause =
         document("$set", document("pausedUntil", document("$add", List.of("$$NOW", millis))));
-    BsonDocument filter = document("_id", document("$in", ids(record)), "revision", stored(record));
+    BsonDocument filter =
+        document("_id", document("$in", ids(record)), "revision", record.table().revision());
     database.write(
         document(
             "update",
@@ -136,7 +123,9 @@ public final class Fence {
   static void create(Transaction transaction, TableRecord record) {
     transaction.insert(
         record.collection(),
-        ids(record).stream().map(id -> document("_id", id, "revision", stored(record))).toList());
+        ids(record).stream()
+            .map(id -> document("_id", id, "revision", record.table().revision()))
+            .toList());
   }
 
   /**
@@ -144,13 +133,10 @@ public final class Fence {
    * old record's revision.
    */
   static boolean advance(Transaction transaction, TableRecord old, long revision) {
-    BsonDocument filter = document("_id", document("$in", ids(old)), "revision", stored(old));
+    BsonDocument filter =
+        document("_id", document("$in", ids(old)), "revision", old.table().revision());
     BsonDocument change =
-        document(
-            "$set",
-            document("revision", stored(old, revision)),
-            "$unset",
-            document("pausedUntil", 1));
+        document("$set", document("revision", revision), "$unset", document("pausedUntil", 1));
     return transaction.update(
             old.collection(), List.of(document("q", filter, "u", change, "multi", true)))
         == ids(old).size();

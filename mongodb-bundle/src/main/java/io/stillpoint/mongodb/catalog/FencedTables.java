@@ -98,7 +98,7 @@ public final class FencedTables {
   }
 
   private static boolean isSpread(TableRecord record, int space) {
-    return space == Spaces.PENDING && ShardKey.spreadsOutbox(record.collection());
+    return space == Spaces.PENDING && ShardKey.isUsedBy(record.collection());
   }
 
   /**

@@ -7,14 +7,12 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.mongodb.database.Database;
-import io.stillpoint.mongodb.database.DatabaseMonitor;
 import io.stillpoint.mongodb.database.DocumentReader;
 import io.stillpoint.mongodb.database.Documents;
 import io.stillpoint.mongodb.database.ShardKey;
 import io.stillpoint.mongodb.database.Transaction;
 import java.time.Duration;
 import java.util.List;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
@@ -25,10 +23,7 @@ import org.bson.BsonDocument;
 final class Reservations {
   private static final String PREFIX = "new:";
 
-  /**
-   * True once the collection may be dropped. A bundle from before layout version 3 cannot create a
-   * table in a new collection, and does not claim a reservation that has the field at all.
-   */
+  /** Set to true once the collection may be dropped. */
   private static final String ABANDONED = "abandoned";
 
   /** How long a retry of the creation can still use the collection. */
@@ -65,10 +60,7 @@ final class Reservations {
             TableRecord.newCollectionName(table) + ShardKey.COLLECTION_SUFFIX,
             "dropAt",
             System.currentTimeMillis() + LIFETIME.toMillis());
-    BsonDocument stored =
-        database
-            .putIfAbsent(PREFIX + table, proposal, document(ABANDONED, false), deadline)
-            .asDocument();
+    BsonDocument stored = database.putIfAbsent(PREFIX + table, proposal, deadline).asDocument();
     String collection = stored.getString("collection").getValue();
     database.shard(collection, deadline);
     return collection;
@@ -78,15 +70,12 @@ final class Reservations {
   static void claim(Transaction transaction, TableId table, String collection) {
     if (transaction
         .findById(CATALOG, PREFIX + table)
-        .filter(stored -> !stored.getBoolean(ABANDONED, BsonBoolean.FALSE).getValue())
+        .filter(stored -> !stored.containsKey(ABANDONED))
         .filter(stored -> decode(stored).collection().equals(collection))
         .isEmpty()) {
       throw new TransientException("The creation of table " + table + " took too long.");
     }
     transaction.delete(CATALOG, List.of(PREFIX + table));
-    if (ShardKey.spreadsOutbox(collection)) {
-      transaction.update(CATALOG, List.of(DatabaseMonitor.raiseLayoutForSpreadOutbox()));
-    }
   }
 
   /** Drops the collection of a table's reservation, if there is one and it has expired. */

@@ -23,7 +23,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 
 /**
  * A table's document in the catalog collection.
@@ -37,7 +36,7 @@ import org.bson.BsonInt32;
 public record TableRecord(
     StoredTable table, String collection, int stripes, Set<Integer> removedSpaces, long dropAt) {
   /** Matches the names that this backend gives to table collections. */
-  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}(_s|_o_s)?");
+  static final Pattern COLLECTION_NAME = Pattern.compile("t_[0-9a-f]{32}_[0-9a-f]{16}(_s)?");
 
   static String newCollectionName(TableId table) {
     return "t_"
@@ -72,7 +71,7 @@ public record TableRecord(
    * it so. The engine adds such a check to each insert into a table with a change log.
    */
   public boolean letsOwnerGuard(Change change) {
-    return ShardKey.spreadsOutbox(collection)
+    return ShardKey.isUsedBy(collection)
         && change.kind() == Change.Kind.CHECK
         && change.expectation().equals(Expectation.absent())
         && !Spaces.isDerived(change.space())
@@ -131,7 +130,7 @@ public record TableRecord(
     return new TableRecord(
         table,
         stored.getString("collection").getValue(),
-        stored.getNumber("stripes", new BsonInt32(Fence.STRIPES)).intValue(),
+        stored.getNumber("stripes").intValue(),
         integers(stored.getArray("removedSpaces")),
         stored.getNumber("dropAt").longValue());
   }

@@ -186,11 +186,7 @@ public final class Database implements AutoCloseable {
    * Stores a value in the catalog collection unless the ID has one, and returns the stored value.
    */
   public BsonValue putIfAbsent(String id, BsonValue value, Deadline deadline) {
-    return putIfAbsent(id, value, document(), deadline);
-  }
 
-  /** Like {@link #putIfAbsent(String, BsonValue, Deadline)}, and stores more fields with it. */
-  public BsonValue putIfAbsent(String id, BsonValue value, BsonDocument more, Deadline deadline) {
     BsonDocument command =
         document(
             "findAndModify",
@@ -198,7 +194,7 @@ public final class Database implements AutoCloseable {
             "query",
             document("_id", id),
             "update",
-            document("$setOnInsert", more.clone().append("value", value)),
+            document("$setOnInsert", document("value", value)),
             "upsert",
             true,
             "new",

@@ -9,6 +9,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.schema.FormatRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -35,13 +36,14 @@ public final class DatabaseMonitor {
   /** MongoDB 8.0, the only version on which sharded tables are tested. */
   private static final int MIN_SHARDED_WIRE_VERSION = 25;
 
-  private static final int LAYOUT_VERSION = 1;
+  /** Lower numbers belong to builds whose databases are refused. */
+  private static final int FORMAT = 4;
 
-  /** Marks a database that may have sharded tables, of which one replica set has only a part. */
-  private static final int SHARDED_LAYOUT_VERSION = 2;
-
-  /** Marks a sharded database that may have tables whose outbox is spread over the shards. */
-  private static final int SPREAD_OUTBOX_LAYOUT_VERSION = 3;
+  /**
+   * A field of the layout document. It marks a database that may have sharded tables, of which one
+   * replica set has only a part.
+   */
+  private static final String SHARDED = "sharded";
 
   private static final String HISTORY_WINDOW = "minSnapshotHistoryWindowInSeconds";
 
@@ -56,7 +58,7 @@ public final class DatabaseMonitor {
   }
 
   /**
-   * Verifies the deployment, and records the layout version in a new database.
+   * Verifies the deployment, and records the format number in a new database.
    *
    * @param creationRefusal if present, why an empty database must not be initialized
    * @return how long MongoDB keeps a snapshot, or empty if the user may not read that parameter
@@ -79,7 +81,7 @@ public final class DatabaseMonitor {
               } else {
                 requireReplicaSet(hello);
               }
-              if (creationRefusal.isPresent() && !isInitialized(call.deadline())) {
+              if (creationRefusal.isPresent() && !hasLayout(document(), call.deadline())) {
                 throw new UnsupportedException(creationRefusal.get());
               }
               requireLayout(call.deadline());
@@ -115,43 +117,39 @@ public final class DatabaseMonitor {
     }
   }
 
-  private boolean isInitialized(Deadline deadline) {
-    BsonDocument count =
-        document("count", Database.CATALOG, "query", document("_id", Database.LAYOUT));
+  /** Returns whether the layout document exists and has the given fields. */
+  private boolean hasLayout(BsonDocument fields, Deadline deadline) {
+    BsonDocument query = document("_id", Database.LAYOUT);
+    query.putAll(fields);
+    BsonDocument count = document("count", Database.CATALOG, "query", query);
     return database.run(count, deadline).getNumber("n").intValue() > 0;
   }
 
   private void requireLayout(Deadline deadline) {
-    int version =
+    int format =
         database
-            .putIfAbsent(Database.LAYOUT, new BsonInt32(LAYOUT_VERSION), deadline)
+            .putIfAbsent(Database.LAYOUT, new BsonInt32(FORMAT), deadline)
             .asNumber()
             .intValue();
-    if (version < LAYOUT_VERSION || version > SPREAD_OUTBOX_LAYOUT_VERSION) {
-      throw unsupported("it has layout version " + version + ". Install a newer mongodb bundle.");
+    Optional<String> refusal =
+        FormatRange.only(FORMAT).refusal("The " + address.location(), format);
+    if (refusal.isPresent()) {
+      throw new UnsupportedException(refusal.get());
     }
     if (database.isSharded()) {
       // Has no effect, except that it fails if the user could not create tables later.
       database.runAdmin(null, document("enableSharding", address.database()), deadline);
-      BsonDocument layout = raiseLayout(SHARDED_LAYOUT_VERSION);
+      BsonDocument layout =
+          document(
+              "q",
+              document("_id", Database.LAYOUT),
+              "u",
+              document("$set", document(SHARDED, true)));
       database.write(document("update", Database.CATALOG, "updates", List.of(layout)), deadline);
-    } else if (version >= SHARDED_LAYOUT_VERSION) {
+    } else if (hasLayout(document(SHARDED, true), deadline)) {
       throw unsupported(
           "it belongs to a sharded cluster. Set uri to that cluster's mongos routers.");
     }
-  }
-
-  /**
-   * Returns the catalog update that goes with creating a table whose outbox is spread over the
-   * shards. Until the first one, an older bundle can still open the database.
-   */
-  public static BsonDocument raiseLayoutForSpreadOutbox() {
-    return raiseLayout(SPREAD_OUTBOX_LAYOUT_VERSION);
-  }
-
-  private static BsonDocument raiseLayout(int version) {
-    return document(
-        "q", document("_id", Database.LAYOUT), "u", document("$max", document("value", version)));
   }
 
   private UnsupportedException unsupported(String reason) {
@@ -171,7 +169,8 @@ public final class DatabaseMonitor {
 
   /**
    * Contacts the primary of each shard and rolls back abandoned transactions. Throws a {@code
-   * StorageException} if one is unavailable, or if the database has been dropped.
+   * StorageException} if one is unavailable, or if the database has been dropped or has another
+   * format.
    */
   public void poll() {
     DriverBuffers.prune();
@@ -184,10 +183,10 @@ public final class DatabaseMonitor {
                     call.deadline(),
                     MongoErrors::isTemporary,
                     () -> {
-                      reaper.poll(call.deadline());
-                      if (!isInitialized(call.deadline())) {
-                        throw unsupported("it was dropped while in use.");
+                      if (!hasLayout(document("value", FORMAT), call.deadline())) {
+                        throw unsupported("it was dropped or replaced while in use.");
                       }
+                      reaper.poll(call.deadline());
                       if (database.isSharded()) {
                         countShards(call.deadline());
                       }

@@ -22,16 +22,13 @@ import org.bson.BsonValue;
  *
  * <p>A table's outbox is one partition, which would make each write to a table with a change log
  * span two shards. An outbox entry therefore has the field of its owner, and a query for it asks
- * all shards. Only tables from before layout version 3 keep the outbox on one shard.
+ * all shards.
  */
 public final class ShardKey {
   public static final String FIELD = "p";
 
   /** Ends the name of each collection whose documents have the field. */
-  private static final String SHARDED_SUFFIX = "_s";
-
-  /** Ends the name of each new sharded collection: it places outbox entries with their owners. */
-  public static final String COLLECTION_SUFFIX = "_o" + SHARDED_SUFFIX;
+  public static final String COLLECTION_SUFFIX = "_s";
 
   private static final String OUTBOX = HexFormat.of().toHexDigits(Spaces.PENDING);
 
@@ -43,17 +40,12 @@ public final class ShardKey {
   private ShardKey() {}
 
   public static boolean isUsedBy(String collection) {
-    return collection.endsWith(SHARDED_SUFFIX);
-  }
-
-  /** Returns whether a collection places its outbox entries with their owners. */
-  public static boolean spreadsOutbox(String collection) {
     return collection.endsWith(COLLECTION_SUFFIX);
   }
 
   /** Returns whether a document's ID does not determine its shard. */
   public static boolean isPlacedWithOwner(String collection, String id) {
-    return spreadsOutbox(collection) && id.startsWith(OUTBOX);
+    return isUsedBy(collection) && id.startsWith(OUTBOX);
   }
 
   /** Returns the field's value for an ID. An outbox entry takes that of its owner's ID. */

@@ -33,7 +33,7 @@ public final class EntryDocuments {
   /** The unsigned hash from the entry's header. */
   static final String HASH = "h";
 
-  /** The bucket of the hash, for the {@link SegmentIndex}. Older documents may lack it. */
+  /** The bucket of the hash, for the {@link SegmentIndex}. */
   static final String BUCKET = "hb";
 
   /** The write ID, followed by the header. */

@@ -8,11 +8,9 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.KeyRange;
 import io.stillpoint.mongodb.database.Database;
 import io.stillpoint.support.segment.SegmentIndexer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.bson.BsonDocument;
-import org.bson.BsonNull;
 
 /** Builds and queries the segment index of a collection, which serves all of its spaces. */
 public final class SegmentIndex {
@@ -21,22 +19,11 @@ public final class SegmentIndex {
   private SegmentIndex() {}
 
   /**
-   * Adds the bucket to documents that lack it, and creates the index unless it exists. Like any
-   * write, this recreates a dropped collection. Blocks.
+   * Creates the index unless it exists. Like any write, this recreates a dropped collection.
+   * Blocks.
    */
   public static void build(Database database, String collection, Deadline deadline) {
-    BsonDocument lacksBucket =
-        document(HASH, document("$exists", true), BUCKET, document("$exists", false));
-    BsonDocument bucket = document("$toInt", document("$divide", List.of("$" + HASH, 1 << 24)));
-    BsonDocument update =
-        document(
-            "q",
-            lacksBucket,
-            "u",
-            List.of(document("$set", document(BUCKET, bucket))),
-            "multi",
-            true);
-    database.write(document("update", collection, "updates", List.of(update)), deadline);
+
     BsonDocument index = document("name", NAME, "key", document(BUCKET, 1, "_id", 1, HASH, 1));
     // By default, a build waits for every voting member, even one that is down.
     database.write(
@@ -45,13 +32,9 @@ public final class SegmentIndex {
         deadline);
   }
 
-  /**
-   * Makes a {@code find} command merge a segment's buckets. The null bucket has the documents of
-   * servers that do not write the field.
-   */
+  /** Makes a {@code find} command merge a segment's buckets. */
   static void use(BsonDocument find, KeyRange.Segment segment) {
-    List<Object> buckets = new ArrayList<>(List.of(BsonNull.VALUE));
-    Arrays.stream(SegmentIndexer.buckets(segment)).forEach(buckets::add);
+    List<Integer> buckets = Arrays.stream(SegmentIndexer.buckets(segment)).boxed().toList();
     find.getDocument("filter").put(BUCKET, document("$in", buckets));
     find.putAll(document("hint", NAME));
   }
