@@ -42,6 +42,7 @@ record KeyspaceSetup(Database database, Settings settings) {
     if (creationRefusal.isPresent() && query(catalog, null, deadline) == null) {
       throw new UnsupportedException(creationRefusal.get());
     }
+    Schema.requireReadable(database, deadline);
     prepareKeyspace(deadline);
     Schema.createFixedTables(database, deadline);
   }

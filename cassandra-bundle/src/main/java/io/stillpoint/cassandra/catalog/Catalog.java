@@ -92,7 +92,7 @@ public final class Catalog {
     }
     TablePool.Assignment assignment = pool.assign(table, Map.of(), deadline);
     TableRecord record =
-        new TableRecord(table, random.nextLong(), assignment.placements(), false, 0, 0, true);
+        new TableRecord(table, random.nextLong(), assignment.placements(), false, 0, 0);
     List<Update> updates = new ArrayList<>();
     updates.add(new Update(RowName.table(table.id()), null, record.encode()));
     updates.add(new Update(RowName.reservation(table), null, id));
@@ -158,8 +158,7 @@ public final class Catalog {
             assignment.placements(),
             true,
             System.currentTimeMillis() + dropDelay.toMillis(),
-            random.nextLong(),
-            old.spreadsDirtyKeys());
+            random.nextLong());
     List<Update> updates = new ArrayList<>(List.of(Update.of(old, pending)));
     updates.addAll(assignment.updates());
     if (!rows.apply(updates, deadline)) {

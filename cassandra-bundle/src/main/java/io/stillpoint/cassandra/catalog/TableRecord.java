@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  *     usable meanwhile
  * @param dropAt when removed data may be dropped, in milliseconds since the Unix epoch
  * @param changeId a random number by which a server recognizes its own change after a lost reply
- * @param spreadsDirtyKeys false for a table from before dirty keys were placed by their whole key
  */
 public record TableRecord(
     StoredTable table,
@@ -39,8 +38,7 @@ public record TableRecord(
     Map<Integer, String> placements,
     boolean pending,
     long dropAt,
-    long changeId,
-    boolean spreadsDirtyKeys) {
+    long changeId) {
   /**
    * Locates a space.
    *
@@ -56,8 +54,7 @@ public record TableRecord(
   private Space locate(int number) {
     // A client request token, and so its dirty key, has the account as its partition key. Placing
     // them by their whole key keeps all servers from writing to one CQL partition.
-    boolean hashesWholeKey =
-        number == Spaces.TOKENS || (number == Spaces.DIRTY && spreadsDirtyKeys);
+    boolean hashesWholeKey = number == Spaces.TOKENS || number == Spaces.DIRTY;
     return new Space(
         placements.getOrDefault(number, Schema.fixedTable(number)),
         baseId + number,
@@ -87,34 +84,32 @@ public record TableRecord(
   TableRecord withoutRemovedSpaces() {
     Map<Integer, String> kept = new HashMap<>(placements);
     kept.keySet().retainAll(table.spaces());
-    return new TableRecord(table, baseId, kept, pending, dropAt, changeId, spreadsDirtyKeys);
+    return new TableRecord(table, baseId, kept, pending, dropAt, changeId);
   }
 
   /** Returns this record as no longer {@link #pending}. */
   TableRecord promoted() {
-    return new TableRecord(table, baseId, placements, false, dropAt, changeId, spreadsDirtyKeys);
+    return new TableRecord(table, baseId, placements, false, dropAt, changeId);
   }
 
   /** Encodes equal records as equal bytes, which conditional updates rely on. */
   Bytes encode() {
-    BlobWriter blob =
-        new BlobWriter()
-            .text(table.id().toString())
-            .text(table.account())
-            .text(table.name())
-            .number(table.revision())
-            .text(table.state().name())
-            .list(new TreeSet<>(table.spaces()), (space, out) -> out.number(space))
-            .bytes(table.document())
-            .list(
-                new TreeSet<>(placements.keySet()),
-                (space, out) -> out.number(space).text(Lookups.require(placements, space)))
-            .number(baseId)
-            .flag(pending)
-            .number(dropAt)
-            .number(changeId);
-    // A record that was stored without the last flag must encode to the same bytes again.
-    return (spreadsDirtyKeys ? blob.flag(true) : blob).finish();
+    return new BlobWriter()
+        .text(table.id().toString())
+        .text(table.account())
+        .text(table.name())
+        .number(table.revision())
+        .text(table.state().name())
+        .list(new TreeSet<>(table.spaces()), (space, out) -> out.number(space))
+        .bytes(table.document())
+        .list(
+            new TreeSet<>(placements.keySet()),
+            (space, out) -> out.number(space).text(Lookups.require(placements, space)))
+        .number(baseId)
+        .flag(pending)
+        .number(dropAt)
+        .number(changeId)
+        .finish();
   }
 
   /** Decodes a record, or returns null for null. */
@@ -135,13 +130,6 @@ public record TableRecord(
     Map<Integer, String> placements =
         in.list(each -> Map.entry((int) each.number(), each.text())).stream()
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    return new TableRecord(
-        table,
-        in.number(),
-        placements,
-        in.flag(),
-        in.number(),
-        in.number(),
-        in.hasMore() && in.flag());
+    return new TableRecord(table, in.number(), placements, in.flag(), in.number(), in.number());
   }
 }

@@ -12,25 +12,15 @@ import io.stillpoint.cassandra.layout.RowKey;
  * @param receiptKey the key under which the write leaves its receipt in that partition
  */
 record Announcement(BatchId attempt, RowKey row, Bytes receiptKey) {
-  /**
-   * A format number that servers from before direct writes reject. They cannot revoke, so they must
-   * neither complete a fence nor retire the commit row.
-   */
-  private static final Bytes FORMAT = Bytes.wrap(new byte[] {2});
-
-  /** Returns whether an element of a commit row's list is an announcement. */
-  static boolean matches(Bytes element) {
-    return element.startsWith(FORMAT);
-  }
-
+  /** Encodes an element of {@link CommitRow#encodeList}. */
   Bytes encode() {
-    BlobWriter out = new BlobWriter().bytes(attempt.encode());
+    BlobWriter out = new BlobWriter().flag(true).bytes(attempt.encode());
     row.write(out);
-    return FORMAT.concat(out.bytes(receiptKey).finish());
+    return out.bytes(receiptKey).finish();
   }
 
-  static Announcement decode(Bytes element) {
-    BlobReader in = new BlobReader(element.slice(FORMAT.length(), element.length()));
+  /** Reads what follows an element's flag. */
+  static Announcement read(BlobReader in) {
     return new Announcement(BatchId.decode(in.bytes()), RowKey.read(in), in.bytes());
   }
 }

@@ -11,7 +11,7 @@ import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.cql.KeyedLocks;
 import io.stillpoint.cassandra.layout.Partition;
 import io.stillpoint.cassandra.layout.RowKey;
-import io.stillpoint.cassandra.layout.SchemaUpgrade;
+import io.stillpoint.cassandra.layout.Schema;
 import io.stillpoint.cassandra.layout.StoredRow;
 import io.stillpoint.support.concurrent.BlockingCalls;
 import io.stillpoint.support.concurrent.Lookups;
@@ -51,7 +51,6 @@ public final class CommitProtocol implements AutoCloseable {
   private final Finisher finisher;
   private final LockResolver resolver;
   private final DirectWrites direct;
-  private final SchemaUpgrade upgrade;
   private final CommitRecovery recovery;
   private final KeyedLocks<Partition> partitions = new KeyedLocks<>();
   private final ExecutorService executor;
@@ -66,7 +65,6 @@ public final class CommitProtocol implements AutoCloseable {
     finisher = new Finisher(database, pool);
     resolver = new LockResolver(database, commits, finisher);
     direct = new DirectWrites(database, decider, pool);
-    upgrade = new SchemaUpgrade(database);
     recovery = new CommitRecovery(commits, finisher, decider, direct);
     executor =
         Executors.newCachedThreadPool(Threads.numberedFactory(database.threadName() + "-group"));
@@ -141,17 +139,9 @@ public final class CommitProtocol implements AutoCloseable {
         });
   }
 
-  /** If only the CQL table prevents a direct write, this also requests its upgrade. */
-  private boolean canBeDirect(List<RowWrite> group) {
-    if (!group.stream().allMatch(RowWrite::canBeDirect) || !recovery.allServersCanRevoke()) {
-      return false;
-    }
-    String cqlTable = group.get(0).intent().row().partition().cqlTable();
-    boolean ready = upgrade.isReady(cqlTable);
-    if (!ready) {
-      upgrade.request(cqlTable);
-    }
-    return ready;
+  private static boolean canBeDirect(List<RowWrite> group) {
+    return group.stream().allMatch(RowWrite::canBeDirect)
+        && Schema.takesDirectWrites(group.get(0).intent().row().partition().cqlTable());
   }
 
   private void tryDirectWrite(List<RowWrite> group, Deadline deadline) {
@@ -313,11 +303,6 @@ public final class CommitProtocol implements AutoCloseable {
   /** Finishes abandoned batches. Call after each heartbeat, from one thread. */
   public void recover(Deadline deadline) {
     recovery.runPass(deadline);
-  }
-
-  /** Prepares a CQL table of an earlier version for direct writes, if one has needed that. */
-  public void upgradeSchema(Deadline deadline) {
-    upgrade.upgradeNext(deadline);
   }
 
   /**

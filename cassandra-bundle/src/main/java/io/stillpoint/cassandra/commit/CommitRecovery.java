@@ -12,7 +12,7 @@ import java.util.UUID;
 /**
  * Finishes the committed batches and revokes the direct writes that their writers abandoned, and
  * retires the commit rows of stopped servers. Timing affects only progress: these actions are safe
- * on a live server. Only {@link #allServersCanRevoke} is thread-safe.
+ * on a live server. Not thread-safe.
  */
 final class CommitRecovery {
   /**
@@ -34,21 +34,12 @@ final class CommitRecovery {
   private final DirectWrites direct;
   private final Map<UUID, Observation> previous = new HashMap<>();
   private final Map<BatchId, Integer> passesAnnounced = new HashMap<>();
-  private volatile boolean allServersCanRevoke;
 
   CommitRecovery(CommitRows commits, Finisher finisher, Decider decider, DirectWrites direct) {
     this.commits = commits;
     this.finisher = finisher;
     this.decider = decider;
     this.direct = direct;
-  }
-
-  /**
-   * Returns whether the last pass found no server from before direct writes. Safety does not depend
-   * on this: such a server fails on an {@link Announcement}.
-   */
-  boolean allServersCanRevoke() {
-    return allServersCanRevoke;
   }
 
   /** Counts the rows of the last pass that were registered before this server's. */
@@ -61,7 +52,6 @@ final class CommitRecovery {
    */
   void runPass(Deadline deadline) {
     List<CommitRow> rows = commits.list(deadline);
-    allServersCanRevoke = rows.stream().allMatch(CommitRow::canRevoke);
     previous.keySet().retainAll(rows.stream().map(CommitRow::server).toList());
     Set<BatchId> announced = new HashSet<>();
     rows.forEach(row -> announced.addAll(row.announced().keySet()));

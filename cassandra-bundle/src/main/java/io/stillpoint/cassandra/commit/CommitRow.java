@@ -23,15 +23,13 @@ import org.jspecify.annotations.Nullable;
  *     owner changes them
  * @param announced the direct writes that may be in flight. They are stored in one list with the
  *     batches
- * @param canRevoke false if the owner is from before direct writes
  */
 record CommitRow(
     UUID server,
     long epoch,
     long version,
     Map<BatchId, List<RowKey>> batches,
-    Map<BatchId, Announcement> announced,
-    boolean canRevoke) {
+    Map<BatchId, Announcement> announced) {
   /** Returns the attempts that are committed or announced. */
   Set<BatchId> listed() {
     Set<BatchId> listed = new HashSet<>(batches.keySet());
@@ -41,15 +39,12 @@ record CommitRow(
 
   /** Encodes one element of {@link #batches}. */
   static Bytes encode(BatchId batch, List<RowKey> rows) {
-    return new BlobWriter().bytes(batch.encode()).list(rows, RowKey::write).finish();
+    return new BlobWriter().flag(false).bytes(batch.encode()).list(rows, RowKey::write).finish();
   }
 
-  /** Encodes the list, followed by {@link #canRevoke}, which earlier versions do not read. */
+  /** Encodes the list. Each element begins with a flag that is true for an announcement. */
   static Bytes encodeList(List<Bytes> elements) {
-    return new BlobWriter()
-        .list(elements, (element, out) -> out.bytes(element))
-        .flag(true)
-        .finish();
+    return new BlobWriter().list(elements, (element, out) -> out.bytes(element)).finish();
   }
 
   /** Decodes a row, or returns null for null. */
@@ -59,22 +54,20 @@ record CommitRow(
     }
     Map<BatchId, List<RowKey>> batches = new HashMap<>();
     Map<BatchId, Announcement> announced = new HashMap<>();
-    boolean canRevoke = false;
     Bytes blob = Cql.blob(row, 3);
     if (blob != null) {
       BlobReader list = new BlobReader(blob);
       for (Bytes element : list.list(BlobReader::bytes)) {
-        if (Announcement.matches(element)) {
-          Announcement announcement = Announcement.decode(element);
+        BlobReader in = new BlobReader(element);
+        boolean isAnnouncement = in.flag();
+        if (isAnnouncement) {
+          Announcement announcement = Announcement.read(in);
           announced.put(announcement.attempt(), announcement);
         } else {
-          BlobReader in = new BlobReader(element);
           batches.put(BatchId.decode(in.bytes()), in.list(RowKey::read));
         }
       }
-      canRevoke = list.hasMore() && list.flag();
     }
-    return new CommitRow(
-        row.getUuid(0), row.getLong(1), row.getLong(2), batches, announced, canRevoke);
+    return new CommitRow(row.getUuid(0), row.getLong(1), row.getLong(2), batches, announced);
   }
 }

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 record CommitRows(Database database) {
   private static final Cql LIST =
-      Cql.plain("list commit rows", "SELECT server, epoch, version, batches FROM %s");
+      Cql.plain("list commit rows", "SELECT server, epoch, version, attempts FROM %s");
   private static final Cql SELECT = Cql.plain("read commit row", LIST.text() + " WHERE server = ?");
   private static final Cql REGISTER =
       Cql.lwt(
           "register",
-          "INSERT INTO %s (server, epoch, version, batches) VALUES (?, 0, 0, ?) IF NOT EXISTS");
+          "INSERT INTO %s (server, epoch, version, attempts) VALUES (?, 0, 0, ?) IF NOT EXISTS");
   private static final Cql DECIDE =
-      Cql.lwt("decide", "UPDATE %s SET version = ?, batches = ? WHERE server = ? IF epoch = ?");
+      Cql.lwt("decide", "UPDATE %s SET version = ?, attempts = ? WHERE server = ? IF epoch = ?");
   private static final Cql RAISE =
       Cql.lwt("raise", "UPDATE %s SET epoch = ? WHERE server = ? IF epoch = ?");
   private static final Cql RETIRE =

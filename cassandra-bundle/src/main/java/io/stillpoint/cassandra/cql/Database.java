@@ -1,6 +1,5 @@
 package io.stillpoint.cassandra.cql;
 
-import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
@@ -93,16 +92,6 @@ public final class Database implements AutoCloseable {
 
   public Collection<Node> nodes() {
     return session.getMetadata().getNodes().values();
-  }
-
-  /** Returns whether the driver has learned that a table has a column. Does not block. */
-  public boolean hasColumn(String table, String column) {
-    return session
-        .getMetadata()
-        .getKeyspace(CqlIdentifier.fromInternal(keyspace))
-        .flatMap(found -> found.getTable(CqlIdentifier.fromInternal(table)))
-        .flatMap(found -> found.getColumn(CqlIdentifier.fromInternal(column)))
-        .isPresent();
   }
 
   /**

@@ -18,16 +18,12 @@ public final class BlobReader {
    */
   public BlobReader(Bytes blob) {
     buffer = ByteBuffer.wrap(blob.array());
-    if (buffer.get() != BlobWriter.FORMAT) {
+    if (buffer.get() != Schema.FORMAT) {
       throw new InternalException(
           "The keyspace has data in format "
               + blob.at(0)
               + ". Use the version of the Cassandra bundle that wrote it.");
     }
-  }
-
-  public boolean hasMore() {
-    return buffer.hasRemaining();
   }
 
   public long number() {

@@ -10,9 +10,8 @@ import java.util.function.BiConsumer;
  * Encodes the fields of a stored blob for {@link BlobReader}. A blob starts with its format number.
  */
 public final class BlobWriter {
-  static final byte FORMAT = 1;
 
-  private ByteBuffer buffer = ByteBuffer.allocate(256).put(FORMAT);
+  private ByteBuffer buffer = ByteBuffer.allocate(256).put(Schema.FORMAT);
 
   public BlobWriter number(long value) {
     reserve(Long.BYTES).putLong(value);

@@ -1,10 +1,16 @@
 package io.stillpoint.cassandra.layout;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.cassandra.cql.Database;
+import io.stillpoint.support.schema.FormatRange;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Names and creates the CQL tables of a keyspace. */
 public final class Schema {
@@ -17,14 +23,24 @@ public final class Schema {
   private static final String ENTRY_COLUMNS =
       "k blob, space bigint, key blob, entry blob, lock blob, intent blob, PRIMARY KEY (k, space, key)";
 
-  static final String RECEIPTS = "receipts";
+  /**
+   * Begins each blob, and ends each CQL table's comment. Unlike a row, a comment is created in one
+   * step with its table.
+   */
+  static final byte FORMAT = 3;
+
+  /** The last format whose tables had no comment. */
+  private static final int UNMARKED_FORMAT = 2;
+
+  private static final String COMMENT_PREFIX = "Stillpoint format ";
+  private static final Pattern COMMENT = Pattern.compile(COMMENT_PREFIX + "(\\d{1,9})");
 
   /**
    * The keys of receipts must have the type of the values. With uuid keys, a condition in Cassandra
    * 5.0 took different values for equal.
    */
   private static final String DIRECT_WRITE_COLUMNS =
-      "revoked map<blob, boolean> STATIC, " + RECEIPTS + " map<blob, blob> STATIC";
+      "revoked map<blob, boolean> STATIC, receipts map<blob, blob> STATIC";
 
   /** Reads step over deleted rows until a compaction removes them, which requires a flush. */
   private static final String PURGE_SOON =
@@ -51,6 +67,30 @@ public final class Schema {
     return !table.equals(QUEUES) && !table.equals(TOKENS);
   }
 
+  /** Returns whether a CQL table of entries has the columns that direct writes need. */
+  public static boolean takesDirectWrites(String table) {
+    return keepsTombstones(table);
+  }
+
+  /**
+   * Checks that the keyspace is missing, empty or in this version's format. Changes nothing.
+   *
+   * @throws UnsupportedException if it has another format
+   */
+  public static void requireReadable(Database database, Deadline deadline) {
+    String comments =
+        "SELECT comment FROM system_schema.tables WHERE keyspace_name = '%s' AND table_name IN ('%s', '%s')"
+            .formatted(database.keyspace(), CATALOG, COMMITS);
+    for (Row table : database.executeText(comments, null, deadline).currentPage()) {
+      Matcher comment = COMMENT.matcher(table.getString(0));
+      int format = comment.find() ? Integer.parseInt(comment.group(1)) : UNMARKED_FORMAT;
+      Optional<String> refusal = FormatRange.only(FORMAT).refusal("The keyspace", format);
+      if (refusal.isPresent()) {
+        throw new UnsupportedException(refusal.get());
+      }
+    }
+  }
+
   /** Creates the fixed tables that are missing. */
   public static void createFixedTables(Database database, Deadline deadline) {
     create(
@@ -62,7 +102,7 @@ public final class Schema {
     create(
         database,
         COMMITS,
-        "server uuid PRIMARY KEY, epoch bigint, version bigint, batches blob",
+        "server uuid PRIMARY KEY, epoch bigint, version bigint, attempts blob",
         "",
         deadline);
     // Both tables delete every row soon. A replica that missed a delete can revive the row at any
@@ -77,16 +117,6 @@ public final class Schema {
     create(database, table, DIRECT_WRITE_COLUMNS + ", " + ENTRY_COLUMNS, "", deadline);
   }
 
-  static void addDirectWriteColumns(Database database, String table, Deadline deadline) {
-    database.changeSchema(
-        "ALTER TABLE "
-            + database.qualified(table)
-            + " ADD IF NOT EXISTS ("
-            + DIRECT_WRITE_COLUMNS
-            + ")",
-        deadline);
-  }
-
   /**
    * Derives the table's ID from its name, so that servers that create it concurrently cannot split
    * the schema.
@@ -96,7 +126,8 @@ public final class Schema {
     String name = database.qualified(table);
     UUID id = UUID.nameUUIDFromBytes(Bytes.utf8(name).array());
     database.changeSchema(
-        "CREATE TABLE IF NOT EXISTS " + name + " (" + columns + ") WITH ID = " + id + options,
+        "CREATE TABLE IF NOT EXISTS %s (%s) WITH ID = %s AND comment = '%s'%s"
+            .formatted(name, columns, id, COMMENT_PREFIX + FORMAT, options),
         deadline);
   }
 }

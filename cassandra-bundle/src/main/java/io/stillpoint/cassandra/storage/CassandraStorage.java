@@ -122,7 +122,6 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
       alive = true;
       protocol.recover(Deadline.after(POLL_TIMEOUT));
       lanes.use(protocol.rank(), Deadline.after(POLL_TIMEOUT));
-      protocol.upgradeSchema(Deadline.after(POLL_TIMEOUT));
     } catch (TransientException e) {
       if (!alive && !CqlErrors.isRetryable(e)) {
         throw e;

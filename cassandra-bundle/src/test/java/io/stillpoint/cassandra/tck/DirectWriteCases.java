@@ -1,15 +1,12 @@
 package io.stillpoint.cassandra.tck;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.datastax.oss.driver.api.core.NoNodeAvailableException;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.error.InternalException;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -17,22 +14,18 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Expectation;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.WriteId;
-import io.stillpoint.cassandra.cql.Cql;
 import io.stillpoint.cassandra.cql.Request;
-import io.stillpoint.cassandra.layout.BlobReader;
 import io.stillpoint.cassandra.tck.FaultyNetwork.Held;
 import io.stillpoint.tck.harness.Commits;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds back and loses the requests of direct writes, and runs them beside an earlier version. */
+/** Holds back and loses the requests of direct writes. */
 @Tag("DDB-5")
 @Tag("DDB-12")
 abstract class DirectWriteCases extends TwoServerCases {
@@ -233,52 +226,4 @@ abstract class DirectWriteCases extends TwoServerCases {
   }
 
   /** Makes a write, and returns whether it was a direct one. */
-  private boolean writesDirectly() {
-    int locks = network.count("lock");
-    String value = UUID.randomUUID().toString();
-    applyOnWriter(putting(A, value));
-    assertEquals(value, value(table.at(), A));
-    return network.count("lock") == locks;
-  }
-
-  @Test
-  void takesLocksWhileEarlierVersionIsRegistered() {
-    UUID earlier = new UUID(0, 0);
-    cassandra().query("INSERT INTO KS.commits (server, epoch, version) VALUES (?, 0, 0)", earlier);
-    await("the writer takes locks", () -> !writesDirectly());
-    assertDoesNotThrow(this::decodeListsAsEarlierVersion);
-    cassandra().query("DELETE FROM KS.commits WHERE server = ?", earlier);
-    await("the writer writes directly again", this::writesDirectly);
-  }
-
-  /** An earlier version reads the lists before it completes a fence or retires a row. */
-  @Test
-  void earlierVersionCannotOverlookAnnouncedWrite() {
-    writeAgainUntil("direct", putting(A, "new"));
-    network.disconnect();
-    assertThrows(InternalException.class, this::decodeListsAsEarlierVersion);
-  }
-
-  private List<BlobReader> decodeListsAsEarlierVersion() {
-    return cassandra().query("SELECT batches FROM KS.commits").stream()
-        .map(row -> Cql.blob(row, 0))
-        .filter(Objects::nonNull)
-        .flatMap(list -> new BlobReader(list).list(BlobReader::bytes).stream())
-        .map(BlobReader::new)
-        .toList();
-  }
-
-  @Test
-  void upgradesCqlTableOfEarlierVersionWhileItServes() {
-    Paused batch = writeUntil("lock", putting(A, "old"), putting(B, "old"));
-    batch.held().resume();
-    batch.outcome().join();
-    writer.close();
-    cassandra()
-        .query("ALTER TABLE KS." + batch.held().request().table() + " DROP (revoked, receipts)");
-    writer = cassandra().open(network);
-    assertFalse(writesDirectly());
-    await("the writer writes directly", this::writesDirectly);
-    assertEquals("old", value(table.at(), B));
-  }
 }

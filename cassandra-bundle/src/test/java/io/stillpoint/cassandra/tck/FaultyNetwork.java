@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  */
 final class FaultyNetwork implements Interceptor {
   /** The encoded size of a commit row's list without batches. */
-  private static final int EMPTY_LIST_BYTES = 6;
+  private static final int EMPTY_LIST_BYTES = 5;
 
   /** A request that has not reached Cassandra, and whose sender is waiting. */
   record Held(

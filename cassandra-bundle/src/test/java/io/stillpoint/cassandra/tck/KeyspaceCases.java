@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Deadline;
@@ -18,6 +20,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.cassandra.CassandraInstances;
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.tck.harness.ContractTest;
 import java.nio.ByteBuffer;
@@ -173,5 +176,56 @@ abstract class KeyspaceCases extends ContractTest {
                         true),
                     Deadline.after(TIMEOUT)));
     assertEquals(entries.subList(0, 35), page.entries());
+  }
+
+  @Test
+  @Tag("RT-12")
+  void refusesKeyspaceOfEarlierBuildUnchanged() {
+    assertRefusesUnchanged("", "was written by an earlier build of Stillpoint (format 2)");
+  }
+
+  @Test
+  @Tag("RT-12")
+  void refusesNewerKeyspaceUnchanged() {
+    assertRefusesUnchanged("Stillpoint format 99", "has format 99");
+  }
+
+  private static void assertRefusesUnchanged(String comment, String reason) {
+    CassandraUnderTest other = new CassandraUnderTest(CassandraTestServer.newKeyspace());
+    try {
+      other.query(
+          "CREATE KEYSPACE KS WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+      other.query(
+          "CREATE TABLE KS.catalog (k int, kind text, name text, value blob, PRIMARY KEY (k, kind, name)) WITH comment = '"
+              + comment
+              + "'");
+      other.query("INSERT INTO KS.catalog (k, kind, name, value) VALUES (0, 'table', 'a', 0x01)");
+      List<String> before = contents(other);
+      String status = CassandraInstances.firstStatus(other.settings());
+      assertEquals(before, contents(other));
+      assertTrue(status.startsWith("FAILED") && status.contains(reason), status);
+    } finally {
+      CassandraTestServer.releaseKeyspace(other.keyspace());
+    }
+  }
+
+  private static List<String> contents(CassandraUnderTest keyspace) {
+    return Stream.of(
+            "DESCRIBE KEYSPACE KS", "SELECT kind, name, value, WRITETIME(value) FROM KS.catalog")
+        .flatMap(cql -> keyspace.query(cql).stream())
+        .map(Row::getFormattedContents)
+        .toList();
+  }
+
+  /** Builds up to format 2 check no format number, and this statement is their first write. */
+  @Test
+  @Tag("RT-12")
+  void keepsEarlierBuildFromRegistering() {
+    createTable("Any");
+    String register =
+        "INSERT INTO KS.commits (server, epoch, version, batches) VALUES (uuid(), 0, 0, 0x01) IF NOT EXISTS";
+    String message =
+        assertThrows(InvalidQueryException.class, () -> cassandra().query(register)).getMessage();
+    assertTrue(message.contains("Undefined column name batches"), message);
   }
 }
