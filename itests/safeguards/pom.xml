@@ -94,6 +94,13 @@
         <directory>${project.basedir}/../../postgres-bundle/src/main/java</directory>
         <targetPath>sources</targetPath>
       </testResource>
+      <testResource>
+        <directory>${project.basedir}/../../runtime/server-support/src/main/java</directory>
+        <includes>
+          <include>io/stillpoint/server/metadata/**</include>
+        </includes>
+        <targetPath>sources</targetPath>
+      </testResource>
     </testResources>
     <plugins>
       <!-- Shares the mutant runner with the engine's tests, and the matrix with the distribution. -->

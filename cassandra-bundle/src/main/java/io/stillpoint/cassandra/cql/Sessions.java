@@ -16,7 +16,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 
 /** Configures the driver and opens its session. */
-final class Sessions {
+public final class Sessions {
   /**
    * Bounds the heap that one response can take, and exceeds Cassandra's 16 MiB limit on a request.
    */
@@ -30,7 +30,7 @@ final class Sessions {
    * @param name the prefix of the driver's thread names
    * @throws IOException if the password or the certificates cannot be read
    */
-  static CqlSession open(String name, Address address) throws IOException {
+  public static CqlSession open(String name, Address address) throws IOException {
     List<InetSocketAddress> contactPoints = address.resolve();
     if (contactPoints.isEmpty()) {
       throw new TransientException("No host name can be resolved. Check contactPoints.");

@@ -3,7 +3,6 @@ package io.stillpoint.console.contract;
 import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
 import static io.stillpoint.console.command.Services.require;
 
-import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ProgressReporter;
@@ -12,11 +11,15 @@ import io.stillpoint.plugins.BackendBundles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
@@ -31,9 +34,15 @@ import picocli.CommandLine.Parameters;
     header = "Runs metadata store crash tests on scratch databases.",
     description =
         "Runs concurrency and crash scenarios in a separate process against scratch databases, and writes matrix.tsv and matrix.md. A control scenario disables one safeguard and passes if the expected failure appears. A full run takes minutes and is CPU-intensive.",
-    footer = {"  contract:run /srv/contract", "  contract:run /srv/contract main --rows COORD-2/"})
+    footer = {
+      "  contract:run /srv/contract",
+      "  contract:run /srv/contract main docs ring --rows COORD-2/"
+    })
 public final class ContractRun extends ShellCommand {
   private static final String VARIABLE_PREFIX = "STILLPOINT_CONTRACT_";
+
+  /** The backends whose scenarios need a database server. */
+  private static final List<String> BACKENDS = List.of("postgres", "mongodb", "cassandra");
 
   @Reference TckRunner runner;
   @Reference volatile Optional<BackendBundles> bundleService;
@@ -45,12 +54,12 @@ public final class ContractRun extends ShellCommand {
   Path folder;
 
   @Parameters(
-      index = "1",
-      arity = "0..1",
+      index = "1..*",
+      arity = "0..*",
       paramLabel = "INSTANCE",
       description =
-          "Also test this PostgreSQL instance's database server. Its role needs CREATEDB.")
-  @Nullable String instance;
+          "Besides SQLite, test the database servers of these PostgreSQL, MongoDB or Cassandra instances. Their logins must be allowed to create databases or keyspaces.")
+  List<String> instances = new ArrayList<>();
 
   @Option(
       names = "--rows",
@@ -63,7 +72,7 @@ public final class ContractRun extends ShellCommand {
     if (!folder.isAbsolute()) {
       throw usageError("FOLDER must be an absolute path.");
     }
-    Map<String, String> environment = instance == null ? Map.of() : connectionSettings(instance);
+    Map<String, String> environment = connectionSettings();
     try {
       TckRunner.Result result =
           runner.run(folder, rows.pattern(), environment, ProgressReporter::printToSession);
@@ -78,20 +87,34 @@ public final class ContractRun extends ShellCommand {
     }
   }
 
-  /** Returns the instance's configuration as environment variables for the TCK. */
-  private Map<String, String> connectionSettings(String instance) {
-    BackendBundles bundles = require(bundleService, PLUGIN_MANAGER);
-    Map<String, String> configuration =
-        bundles
-            .settings(Instances.requireBundle(bundles, "postgres"), instance)
-            .orElseThrow(
-                () ->
-                    CommandException.failed(
-                        "There is no PostgreSQL instance '"
-                            + instance
-                            + "'. Omit INSTANCE to test only SQLite."));
-    Map<String, String> environment = new HashMap<>(Map.of(VARIABLE_PREFIX + "host", "localhost"));
-    configuration.forEach((key, value) -> environment.put(VARIABLE_PREFIX + key, value));
+  /** Returns the instances' configurations as environment variables for the TCK. */
+  private Map<String, String> connectionSettings() {
+    Map<String, String> environment = new HashMap<>();
+    Set<String> backends = new HashSet<>();
+    for (String name : instances) {
+      Instance instance = find(name);
+      if (!backends.add(instance.backend())) {
+        throw usageError("Name at most one instance of " + instance.backend() + ".");
+      }
+      String prefix = VARIABLE_PREFIX + instance.backend().toUpperCase(Locale.ROOT) + "_";
+      instance.settings().forEach((key, value) -> environment.put(prefix + key, value));
+    }
     return environment;
+  }
+
+  private record Instance(String backend, Map<String, String> settings) {}
+
+  private Instance find(String name) {
+    BackendBundles bundles = require(bundleService, PLUGIN_MANAGER);
+    for (String backend : BACKENDS) {
+      Optional<Map<String, String>> settings =
+          bundles.find(backend).flatMap(bundle -> bundles.settings(bundle, name));
+      if (settings.isPresent()) {
+        return new Instance(backend, settings.get());
+      }
+    }
+    throw CommandException.failed(
+        "There is no PostgreSQL, MongoDB or Cassandra instance '%s'. Omit INSTANCE to test only SQLite."
+            .formatted(name));
   }
 }

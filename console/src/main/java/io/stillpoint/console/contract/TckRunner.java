@@ -36,7 +36,9 @@ public final class TckRunner {
           "io.stillpoint.api",
           "io.stillpoint.format",
           "io.stillpoint.sqlite",
-          "io.stillpoint.postgres");
+          "io.stillpoint.postgres",
+          "io.stillpoint.mongodb",
+          "io.stillpoint.cassandra");
 
   private final BundleContext context;
   private final Set<Process> running = ConcurrentHashMap.newKeySet();

@@ -72,7 +72,7 @@ public record Address(
   }
 
   /** Reads the password and the certificates, and returns the driver's settings. */
-  MongoClientSettings.Builder clientSettings() throws IOException {
+  public MongoClientSettings.Builder clientSettings() throws IOException {
     MongoClientSettings.Builder settings =
         MongoClientSettings.builder().applyConnectionString(new ConnectionString(uri));
     String secret = password.resolve();

@@ -4,6 +4,7 @@ import io.stillpoint.tck.harness.BackendSource;
 import io.stillpoint.tck.harness.BackendUnderTest;
 import io.stillpoint.tck.snapshot.DescriptionContract;
 import io.stillpoint.tck.snapshot.HeldCommitContract;
+import io.stillpoint.tck.snapshot.InstantContract;
 import io.stillpoint.tck.snapshot.InterruptionContract;
 import io.stillpoint.tck.snapshot.IsolationContract;
 import io.stillpoint.tck.snapshot.KeyOrderContract;
@@ -23,18 +24,18 @@ class PostgresSeparateSnapshotTest implements BackendSource {
   }
 
   @Nested
-  @Tag("layouts")
   class Descriptions extends DescriptionContract {}
 
   @Nested
-  @Tag("layouts")
   class Endings extends InterruptionContract {}
 
   @Nested
   class HeldCommits extends HeldCommitContract {}
 
   @Nested
-  @Tag("layouts")
+  class Instants extends InstantContract {}
+
+  @Nested
   class KeyShapes extends KeyOrderContract {}
 
   @Nested
@@ -44,10 +45,8 @@ class PostgresSeparateSnapshotTest implements BackendSource {
   class PausedOpens extends PausedOpenContract {}
 
   @Nested
-  @Tag("layouts")
   class Refusals extends OpenErrorsContract {}
 
   @Nested
-  @Tag("layouts")
   class Releases extends ReleaseContract {}
 }

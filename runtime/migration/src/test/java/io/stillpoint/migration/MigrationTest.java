@@ -308,7 +308,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("slow")
   void followsAMisbehavingSource() {
     start(0);
     proxy.faultRate = 0.15;
@@ -399,7 +398,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("slow")
   void refusesToFinishWhileTheSourceIsWritten() {
     start(0);
     compare();
@@ -569,7 +567,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("slow")
   void waitsForTheChildrenOfAClosedShard() {
     proxy.split();
     start(0);
@@ -848,7 +845,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("slow")
   void resumesTheCopyAndAppliesTheChangesMadeDuringIt() {
     start(40);
     until("part is copied", () -> status().progress().done() > 20);
@@ -858,7 +854,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("slow")
   void fencesAnOwnerThatWasPaused() {
     target.close();
     target = new Server(backend, Duration.ofMillis(300), Duration.ZERO);
@@ -892,7 +887,6 @@ class MigrationTest {
   }
 
   @Test
-  @Tag("slow")
   void loadsAnExportAndTheChangesSinceIt(@TempDir Path folder) throws Exception {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     try (GZIPOutputStream out = new GZIPOutputStream(data)) {
@@ -962,7 +956,6 @@ class MigrationTest {
 
   @Test
   @Tag("OPS-5")
-  @Tag("slow")
   void waitsForConfirmationWithoutASignatureAndSurvivesARotation() {
     start(0);
     awaitEqual();

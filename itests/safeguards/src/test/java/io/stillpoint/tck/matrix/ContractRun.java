@@ -3,14 +3,17 @@ package io.stillpoint.tck.matrix;
 import io.stillpoint.postgres.database.Address;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
+import io.stillpoint.tck.process.WorkerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -18,54 +21,108 @@ import javax.tools.ToolProvider;
  * Runs the matrix as a separate program for {@code contract:run}.
  *
  * <p>The arguments are an output folder, which receives {@code matrix.tsv} and {@code matrix.md},
- * and a regular expression that selects rows. PostgreSQL settings come from the environment as
- * {@code STILLPOINT_CONTRACT_<key>}; without a host, only SQLite rows run. Prints one line per row
- * and a summary. Exits with 0 if all rows that ran passed, and 1 otherwise.
+ * and a regular expression that selects rows. The settings of at most one instance of each backend
+ * come from the environment, as in {@code STILLPOINT_CONTRACT_MONGODB_uri}. Rows run on SQLite and
+ * on those backends. Prints one line per row and a summary. Exits with 0 if all rows that ran
+ * passed, and 1 otherwise.
  */
 public final class ContractRun {
-  static final String SETTING = "STILLPOINT_CONTRACT_";
-
   private ContractRun() {}
 
-  public static void main(String[] arguments) throws Exception {
-    String problem;
-    try {
-      problem = run(Path.of(arguments[0]), Pattern.compile(arguments[1]), System.getenv());
-    } catch (SQLException e) {
-      problem = "Cannot create scratch databases: " + e.getMessage();
+  private record Result(boolean passed, String summary) {
+    static Result failed(String summary) {
+      return new Result(false, summary);
     }
-    if (!problem.isEmpty()) {
-      System.out.println(problem.replaceAll("\\s+", " "));
-    }
-    System.exit(problem.isEmpty() ? 0 : 1);
   }
 
-  /** Returns a failure message, or prints the summary and returns an empty string. */
-  private static String run(Path folder, Pattern wanted, Map<String, String> settings)
-      throws Exception {
-    if (ToolProvider.getSystemJavaCompiler() == null) {
-      return "The control scenarios need a Java compiler. Run the server with a JDK.";
+  public static void main(String[] arguments) throws Exception {
+    Result result;
+    try {
+      result = run(Path.of(arguments[0]), Pattern.compile(arguments[1]));
+    } catch (SQLException e) {
+      result = Result.failed("Cannot create scratch databases: " + e.getMessage());
+    } catch (IOException | RuntimeException e) {
+      result = Result.failed("The run did not finish: " + e);
     }
-    List<Row> rows =
-        Matrix.rows().stream().filter(row -> wanted.matcher(row.title()).find()).toList();
-    if (rows.isEmpty()) {
-      return "No scenario title matches '" + wanted + "'. Check --rows.";
-    }
+    System.out.println(result.summary().replaceAll("\\s+", " "));
+    System.exit(result.passed() ? 0 : 1);
+  }
+
+  /** Returns the prefix of the environment variables with a backend's settings. */
+  static String prefix(Store store) {
+    return "STILLPOINT_CONTRACT_" + store.name() + "_";
+  }
+
+  private static Map<String, String> settings(Store store) {
+    String prefix = prefix(store);
+    return System.getenv().entrySet().stream()
+        .filter(variable -> variable.getKey().startsWith(prefix))
+        .collect(
+            Collectors.toMap(
+                variable -> variable.getKey().substring(prefix.length()), Map.Entry::getValue));
+  }
+
+  private static Result run(Path folder, Pattern wanted) throws Exception {
     Path work = Files.createDirectories(folder.resolve("work"));
-    Address address = address(settings);
-    LeakScan scan = new LeakScan(folder, address == null ? null : address.resolvePassword());
-    List<Matrix.Outcome> outcomes;
-    try (ScratchServer server = address == null ? null : new ScratchServer(address, false)) {
+    try (Databases databases = new Databases()) {
       // Clean up even if the operator cancels the run.
-      Thread cleaner = new Thread(() -> clean(server, work), "contract-cleaner");
-      Runtime.getRuntime().addShutdownHook(cleaner);
-      outcomes = new Matrix(server, false).run(rows, work, System.out::println);
-      Report.write(outcomes, Versions.detect(server), folder);
+      Runtime.getRuntime()
+          .addShutdownHook(new Thread(() -> clean(databases, work), "contract-cleaner"));
+      if (ToolProvider.getSystemJavaCompiler() == null) {
+        return Result.failed(
+            "The control scenarios need a Java compiler. Run the server with a JDK.");
+      }
+      List<Row> rows =
+          Matrix.rows().stream()
+              .filter(row -> row.store() == Store.SQLITE || !settings(row.store()).isEmpty())
+              .filter(row -> wanted.matcher(row.title()).find())
+              .toList();
+      if (rows.isEmpty()) {
+        return Result.failed(
+            "No scenario title matches '%s'. Check --rows, and name an instance of each backend other than SQLite."
+                .formatted(wanted));
+      }
+      List<Store> stores = rows.stream().map(Row::store).distinct().toList();
+      for (Store store : stores) {
+        try {
+          connect(store, databases);
+        } catch (IOException | RuntimeException e) {
+          return Result.failed(
+              "Cannot create scratch databases on " + store.title() + ": " + e.getMessage());
+        }
+      }
+      LeakScan scan = new LeakScan(folder, passwords(stores));
+      List<Matrix.Outcome> outcomes =
+          new Matrix(databases, false).run(rows, work, System.out::println);
+      Report.write(outcomes, Versions.detect(databases), folder);
+      return scan.problem().map(Result::failed).orElseGet(() -> summarize(outcomes, folder));
     }
-    String leaked = scan.problem();
-    if (!leaked.isEmpty()) {
-      return leaked;
+  }
+
+  private static void connect(Store store, Databases databases) throws IOException {
+    switch (store) {
+      case SQLITE -> {}
+      case POSTGRES -> databases.addPostgres(new ScratchServer(address(settings(store)), false));
+      case MONGODB, CASSANDRA -> databases.addGeneric(store, settings(store));
     }
+  }
+
+  private static List<String> passwords(List<Store> stores) throws IOException {
+    List<String> passwords = new ArrayList<>();
+    for (Store store : stores) {
+      String password = password(settings(store)).resolve();
+      if (password != null && !password.isEmpty()) {
+        passwords.add(password);
+      }
+    }
+    return passwords;
+  }
+
+  private static SecretReference password(Map<String, String> settings) {
+    return SecretReference.parse("password", settings.getOrDefault("password", ""));
+  }
+
+  private static Result summarize(List<Matrix.Outcome> outcomes, Path folder) {
     long left = count(outcomes, Verdict.NOT_RUN);
     long matched = count(outcomes, Verdict.MATCH);
     String result =
@@ -76,46 +133,36 @@ public final class ContractRun {
             + (left == 0 ? "" : ", " + left + " skipped")
             + ". Report: "
             + folder.resolve("matrix.tsv");
-    if (matched == 0 || matched + left < outcomes.size()) {
-      return result;
-    }
-    System.out.println(result);
-    return "";
+    return new Result(matched > 0 && matched + left == outcomes.size(), result);
   }
 
   private static long count(List<Matrix.Outcome> outcomes, Verdict verdict) {
     return outcomes.stream().filter(outcome -> outcome.verdict() == verdict).count();
   }
 
-  /** Returns the PostgreSQL address, or null if none is configured. */
   private static Address address(Map<String, String> settings) {
-    if (!settings.containsKey(SETTING + "host")) {
-      return null;
-    }
     return new Address(
-        settings.get(SETTING + "host"),
-        Integer.parseInt(settings.getOrDefault(SETTING + "port", "5432")),
-        settings.getOrDefault(SETTING + "database", ""),
-        settings.getOrDefault(SETTING + "user", ""),
-        SecretReference.parse("password", settings.getOrDefault(SETTING + "password", "")),
+        settings.getOrDefault("host", "localhost"),
+        Integer.parseInt(settings.getOrDefault("port", "5432")),
+        settings.getOrDefault("database", ""),
+        settings.getOrDefault("user", ""),
+        password(settings),
         "stillpoint",
-        settings.getOrDefault(SETTING + "sslMode", "prefer"),
-        settings.getOrDefault(SETTING + "sslRootCertificate", ""));
+        settings.getOrDefault("sslMode", "prefer"),
+        settings.getOrDefault("sslRootCertificate", ""));
   }
 
   /** Removes the client processes, scratch databases and working files. */
-  private static void clean(ScratchServer server, Path work) {
-    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+  private static void clean(Databases databases, Path work) {
+    WorkerProcess.killAllForExit();
     try {
-      if (server != null) {
-        server.close();
-      }
+      databases.close();
       try (Stream<Path> files = Files.walk(work)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
         }
       }
-    } catch (IOException | SQLException e) {
+    } catch (IOException e) {
       System.out.println("Cannot remove all scratch data: " + e.getMessage());
     }
   }

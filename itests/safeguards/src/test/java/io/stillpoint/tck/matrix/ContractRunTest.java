@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -44,11 +45,12 @@ class ContractRunTest {
             ContractRun.class.getName(),
             folder.resolve(role).toString(),
             rows);
-    builder.environment().put(ContractRun.SETTING + "host", "localhost");
-    builder.environment().put(ContractRun.SETTING + "port", Integer.toString(TestServer.port()));
-    builder.environment().put(ContractRun.SETTING + "database", "postgres");
-    builder.environment().put(ContractRun.SETTING + "user", role);
-    builder.environment().put(ContractRun.SETTING + "password", "file:" + password);
+    String prefix = ContractRun.prefix(Store.POSTGRES);
+    builder.environment().put(prefix + "host", "localhost");
+    builder.environment().put(prefix + "port", Integer.toString(TestServer.port()));
+    builder.environment().put(prefix + "database", "postgres");
+    builder.environment().put(prefix + "user", role);
+    builder.environment().put(prefix + "password", "file:" + password);
     Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     List<String> output =
         new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
@@ -107,10 +109,11 @@ class ContractRunTest {
 
   @Test
   void leakScanDetectsPassword() throws IOException {
-    LeakScan clean = new LeakScan(folder, PASSWORD);
-    assertEquals("", clean.problem());
-    LeakScan leak = new LeakScan(folder, PASSWORD);
+    Files.writeString(folder.resolve("Unpacked.class"), PASSWORD);
+    LeakScan clean = new LeakScan(folder, List.of("another", PASSWORD));
+    assertEquals(Optional.empty(), clean.problem());
+    LeakScan leak = new LeakScan(folder, List.of("another", PASSWORD));
     Path file = Files.writeString(folder.resolve("log"), "password=" + PASSWORD + "\n");
-    assertEquals("The database password leaked into [" + file + "].", leak.problem());
+    assertEquals("The database password leaked into [" + file + "].", leak.problem().orElseThrow());
   }
 }

@@ -1,46 +1,54 @@
 package io.stillpoint.tck.matrix;
 
-import com.datastax.oss.driver.api.core.CqlSession;
-import com.mongodb.client.MongoCollection;
-import com.mongodb.client.MongoDatabase;
-import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.fixtures.cassandra.CassandraTestServer;
-import io.stillpoint.fixtures.mongodb.MongoTestServer;
-import io.stillpoint.support.concurrent.Wait;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.stream.Stream;
-import org.bson.BsonDocument;
+import java.util.Map;
 
 /**
- * An empty MongoDB database or Cassandra keyspace for the generic metadata store. It reads and
+ * A scratch MongoDB database or Cassandra keyspace for the generic metadata store. It reads and
  * restores the entries with the database's own driver, and decodes them without the store's code.
  */
 abstract class GenericDatabase implements AutoCloseable {
-  private static final int HEADER_BYTES = 9;
+  static final int HEADER_BYTES = 9;
 
   /** An entry's joined key and its value, without the entry header. */
-  private record Raw(ByteBuffer key, ByteBuffer value) {}
+  record Raw(ByteBuffer key, ByteBuffer value) {}
 
-  static GenericDatabase create(Store store) {
-    return store == Store.MONGODB ? new Mongo() : new Cassandra();
+  final String name = ScratchServer.newName();
+  final Map<String, String> settings;
+
+  /**
+   * Takes the server and the login from an instance's settings, but never its database.
+   *
+   * @param nameKey the setting that names the database or keyspace
+   */
+  GenericDatabase(Map<String, String> instance, String nameKey) {
+    settings = new HashMap<>(instance);
+    settings.put("instance", "worker");
+    settings.put(nameKey, name);
   }
 
-  static String version(Store store) {
-    return store == Store.MONGODB ? MongoTestServer.version() : CassandraTestServer.version();
+  /** Returns a client's configuration. It has a reference to the password, never the password. */
+  final List<String> settingLines() {
+    return settings.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue()).toList();
   }
 
-  /** Returns the lines of an instance's configuration. */
-  abstract List<String> settings();
+  /** Creates the database, which shows that the login may do so. */
+  abstract void create();
+
+  /** Returns the versions of the database server and the driver. */
+  abstract String version();
+
+  /** Empties the database for the next row. No client may be running. */
+  abstract void clear();
 
   /** Returns an action that gives the existing entries their present values again. */
   abstract Runnable backUp();
 
+  /** Removes the database, and disconnects. */
   @Override
   public abstract void close();
 
@@ -73,140 +81,5 @@ abstract class GenericDatabase implements AutoCloseable {
     byte[] bytes = new byte[(int) fields.getLong()];
     fields.get(bytes);
     return new String(bytes, StandardCharsets.UTF_8);
-  }
-
-  private static final class Mongo extends GenericDatabase {
-    private static final int SPACE_DIGITS = 8;
-    private static final BsonDocument IS_ENTRY = BsonDocument.parse("{v: {$exists: true}}");
-
-    private final String name = MongoTestServer.createDatabase();
-    private final MongoDatabase database = MongoTestServer.database(name);
-
-    @Override
-    List<String> settings() {
-      return MongoTestServer.config("worker", name);
-    }
-
-    private void forEachEntry(BiConsumer<MongoCollection<BsonDocument>, BsonDocument> action) {
-      for (String each : database.listCollectionNames()) {
-        MongoCollection<BsonDocument> collection = database.getCollection(each, BsonDocument.class);
-        if (each.startsWith("t_")) {
-          collection.find(IS_ENTRY).forEach(document -> action.accept(collection, document));
-        }
-      }
-    }
-
-    @Override
-    List<Raw> entries() {
-      List<Raw> entries = new ArrayList<>();
-      forEachEntry(
-          (collection, document) -> {
-            String key = document.getString("_id").getValue().substring(SPACE_DIGITS);
-            ByteBuffer value = ByteBuffer.wrap(document.getBinary("v").getData());
-            entries.add(
-                new Raw(
-                    ByteBuffer.wrap(HexFormat.of().parseHex(key)), value.position(HEADER_BYTES)));
-          });
-      return entries;
-    }
-
-    @Override
-    Runnable backUp() {
-      List<Runnable> steps = new ArrayList<>();
-      forEachEntry(
-          (collection, document) ->
-              steps.add(
-                  () ->
-                      collection.replaceOne(
-                          new BsonDocument("_id", document.get("_id")), document)));
-      return () -> steps.forEach(Runnable::run);
-    }
-
-    @Override
-    public void close() {
-      MongoTestServer.dropDatabase(name);
-    }
-  }
-
-  private static final class Cassandra extends GenericDatabase {
-    private static final int WRITE_ID_BYTES = 16;
-
-    /** Shared by all rows, because creating its tables is slow. */
-    private static final String KEYSPACE = CassandraTestServer.newKeyspace();
-
-    private final CqlSession session = CassandraTestServer.session();
-
-    @Override
-    List<String> settings() {
-      return CassandraTestServer.config("worker", KEYSPACE);
-    }
-
-    private List<String> tables(String prefix) {
-      return session
-          .execute("SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?", KEYSPACE)
-          .all()
-          .stream()
-          .map(row -> row.getString(0))
-          .filter(name -> name.startsWith(prefix))
-          .map(name -> KEYSPACE + "." + name)
-          .toList();
-    }
-
-    private void forEachEntry(BiConsumer<String, com.datastax.oss.driver.api.core.cql.Row> action) {
-      for (String table : tables("entries_")) {
-        String select = "SELECT k, space, key, entry, intent FROM " + table;
-        // A backend may acknowledge a batch before it has turned the intents into entries.
-        Wait.until(
-            Deadline.after(Duration.ofSeconds(10)),
-            Duration.ofMillis(50),
-            () ->
-                session.execute(select).all().stream()
-                    .allMatch(row -> isEmpty(row.getByteBuffer("intent"))));
-        session.execute(select).all().stream()
-            .filter(row -> !isEmpty(row.getByteBuffer("entry")))
-            .forEach(row -> action.accept(table, row));
-      }
-    }
-
-    private static boolean isEmpty(ByteBuffer cell) {
-      return cell == null || !cell.hasRemaining();
-    }
-
-    @Override
-    List<Raw> entries() {
-      List<Raw> entries = new ArrayList<>();
-      forEachEntry(
-          (table, row) ->
-              entries.add(
-                  new Raw(
-                      row.getByteBuffer("key"),
-                      row.getByteBuffer("entry").slice().position(WRITE_ID_BYTES + HEADER_BYTES))));
-      return entries;
-    }
-
-    @Override
-    Runnable backUp() {
-      List<Runnable> steps = new ArrayList<>();
-      forEachEntry(
-          (table, row) ->
-              steps.add(
-                  () ->
-                      session.execute(
-                          "UPDATE "
-                              + table
-                              + " SET entry = ? WHERE k = ? AND space = ? AND key = ?",
-                          row.getObject("entry"),
-                          row.getObject("k"),
-                          row.getObject("space"),
-                          row.getObject("key"))));
-      return () -> steps.forEach(Runnable::run);
-    }
-
-    @Override
-    public void close() {
-      Stream.of("catalog", "commits", "entries_")
-          .flatMap(prefix -> tables(prefix).stream())
-          .forEach(table -> session.execute("TRUNCATE " + table));
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.stillpoint.tck.matrix;
 
 import static io.stillpoint.tck.matrix.GenericDatabase.text;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stillpoint.tck.mutant.Mutant;
 import io.stillpoint.tck.process.WorkerProcess;
@@ -14,10 +13,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * The rows of the generic metadata store, on MongoDB and Cassandra. They need the test fixtures, so
- * {@code contract:run} does not have them.
- */
+/** The rows of the generic metadata store, on MongoDB and Cassandra. */
 final class GenericStoreRows {
   private static final String PAUSE =
       "System.out.println(\"paused\"); while (deadline != null) {"
@@ -214,7 +210,7 @@ final class GenericStoreRows {
   }
 
   private static void killWhenPaused(WorkerProcess client, String command) throws Exception {
-    assertEquals("paused", client.call(command));
+    expect("paused", client.call(command));
     client.kill();
   }
 
@@ -262,9 +258,9 @@ final class GenericStoreRows {
     List<WorkerProcess> clients = run.clients(2);
     WorkerProcess former = clients.get(0);
     former.call("add job");
-    assertEquals("job", former.call("claim"));
+    expect("job", former.call("claim"));
     former.signal("STOP");
-    assertEquals("job", clients.get(1).call("claim"));
+    expect("job", clients.get(1).call("claim"));
     former.signal("CONT");
     return former;
   }
@@ -327,6 +323,13 @@ final class GenericStoreRows {
     run.observe("longest write, ms", response[1]);
     run.observe("response", response[0]);
     run.observe("parts", parts(run));
+  }
+
+  /** An installed server has no JUnit. */
+  private static void expect(String expected, String response) {
+    if (!expected.equals(response)) {
+      throw new AssertionError("expected '" + expected + "' but the client printed " + response);
+    }
   }
 
   private static String firstWord(String response) {

@@ -6,16 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Searches every file in a folder for a secret (COORD-10). A planted canary value proves that the
- * search works.
+ * Searches every file that a run adds to a folder for secrets (COORD-10). A planted canary value
+ * proves that the search works.
  */
 final class LeakScan {
   private final Path folder;
-  private final String secret;
+  private final List<String> secrets;
+
+  /** The unpacked bundles, whose class names would match a password such as "cassandra". */
+  private final Set<Path> existing;
+
   private final String canary = "canary " + UUID.randomUUID();
   private final Path planted;
 
@@ -23,26 +29,32 @@ final class LeakScan {
    * Plants the canary.
    *
    * @param folder an existing folder
-   * @param secret the value to search for; null or empty for none
+   * @param secrets the values to search for
    */
-  LeakScan(Path folder, String secret) throws IOException {
+  LeakScan(Path folder, List<String> secrets) throws IOException {
     this.folder = folder;
-    this.secret = secret;
+    this.secrets = secrets;
+    try (Stream<Path> files = Files.walk(folder)) {
+      existing = Set.copyOf(files.toList());
+    }
     planted = Files.writeString(folder.resolve("planted"), "in the middle " + canary + " of it");
   }
 
-  /**
-   * Returns an error message, or an empty string if the canary is found once and the secret is not
-   * found.
-   */
-  String problem() throws IOException {
+  /** Returns an error message, unless the canary is found once and no secret is found. */
+  Optional<String> problem() throws IOException {
     List<Path> canaries = find(canary);
-    List<Path> leaks = secret == null || secret.isEmpty() ? List.of() : find(secret);
+    List<Path> leaks = new ArrayList<>();
+    for (String secret : secrets) {
+      leaks.addAll(find(secret));
+    }
     Files.delete(planted);
     if (!canaries.equals(List.of(planted))) {
-      return "The secret scan failed its self-test: the canary was found in " + canaries + ".";
+      return Optional.of(
+          "The secret scan failed its self-test: the canary was found in " + canaries + ".");
     }
-    return leaks.isEmpty() ? "" : "The database password leaked into " + leaks + ".";
+    return leaks.isEmpty()
+        ? Optional.empty()
+        : Optional.of("The database password leaked into " + leaks + ".");
   }
 
   private List<Path> find(String value) throws IOException {
@@ -51,7 +63,8 @@ final class LeakScan {
     List<Path> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(bytes)) {
+        if (!existing.contains(file)
+            && Files.readString(file, StandardCharsets.ISO_8859_1).contains(bytes)) {
           found.add(file);
         }
       }

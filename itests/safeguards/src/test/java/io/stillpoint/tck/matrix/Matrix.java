@@ -11,17 +11,17 @@ import java.util.function.Consumer;
 
 /** Runs and evaluates rows sequentially, without retries. */
 final class Matrix {
-  private final ScratchServer server;
+  private final Databases databases;
   private final boolean forceJdbc;
 
   /**
    * Creates a runner.
    *
-   * @param server the server for PostgreSQL rows, or null to skip them
+   * @param databases must have the database of each row that is run
    * @param forceJdbc whether to read through JDBC even if psql and sqlite3 are installed
    */
-  Matrix(ScratchServer server, boolean forceJdbc) {
-    this.server = server;
+  Matrix(Databases databases, boolean forceJdbc) {
+    this.databases = databases;
     this.forceJdbc = forceJdbc;
   }
 
@@ -47,7 +47,6 @@ final class Matrix {
     }
   }
 
-  /** Returns the rows that an installed server can run too. */
   static List<Row> rows() {
     List<Row> rows = new ArrayList<>();
     for (Store store : Store.sql()) {
@@ -62,6 +61,7 @@ final class Matrix {
       rows.addAll(DeferredRows.of(store));
       rows.addAll(SerializableRows.of(store));
     }
+    rows.addAll(GenericStoreRows.all());
     return rows;
   }
 
@@ -74,26 +74,24 @@ final class Matrix {
   List<Outcome> run(List<Row> rows, Path folder, Consumer<String> progress) throws Exception {
     List<Outcome> outcomes = new ArrayList<>();
     for (Row row : rows) {
-      if (row.store() == Store.SQLITE || server != null) {
-        long startNanos = System.nanoTime();
-        Outcome outcome = run(row, folder.resolve("row" + outcomes.size()));
-        outcomes.add(outcome);
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
-        progress.accept(String.format(Locale.ROOT, "%s (%.1f s)", outcome.summary(), seconds));
-      }
+      long startNanos = System.nanoTime();
+      Outcome outcome = run(row, folder.resolve("row" + outcomes.size()));
+      outcomes.add(outcome);
+      double seconds = (System.nanoTime() - startNanos) / 1e9;
+      progress.accept(String.format(Locale.ROOT, "%s (%.1f s)", outcome.summary(), seconds));
     }
     return outcomes;
   }
 
   /** Runs one row with its working files in the given folder. */
   Outcome run(Row row, Path folder) throws Exception {
-    if (row.needsOwnServer() && !server.isDedicated()) {
+    if (row.needsOwnServer() && !databases.postgres().isDedicated()) {
       return new Outcome(row, Map.of(), Verdict.NOT_RUN, "requires a dedicated database server");
     }
     Files.createDirectories(folder);
     String problem = "";
     Map<String, String> reading;
-    try (Run run = new Run(row, folder, server, forceJdbc)) {
+    try (Run run = new Run(row, folder, databases, forceJdbc)) {
       try {
         row.scenario().run(run);
       } catch (AssertionError | RuntimeException | java.util.concurrent.TimeoutException e) {

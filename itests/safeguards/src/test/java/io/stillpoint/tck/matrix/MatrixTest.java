@@ -4,16 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.fixtures.cassandra.CassandraTestServer;
+import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.postgres.TestAddresses;
 import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
+import io.stillpoint.tck.process.GenericWorker;
 import io.stillpoint.tck.process.WorkerProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,9 +32,28 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
 class MatrixTest {
-  /** One scenario with its control on each backend, and one interrupted commit. */
+  /** A cheap scenario of each semantic, on SQLite and PostgreSQL. */
+  private static final String SEMANTICS =
+      String.join(
+          "|",
+          "1/cas",
+          "2/fail-at-5",
+          "3/race",
+          "4/stale-owner-fenced",
+          "5/lease-expiry",
+          "6/fail-then-rerun",
+          "7/restored",
+          "8/unrelated-writer-untimed");
+
+  /** Adds controls on each backend, and an interrupted commit. */
   private static final String SAMPLE =
-      "COORD-1/(cas|blind-control)/SQLite|COORD-4/stale-owner-.*/PostgreSQL|COORD-2/commit-unknown/";
+      String.join(
+          "|",
+          "COORD-(" + SEMANTICS + ")/(SQLite|PostgreSQL)",
+          "COORD-1/blind-control/SQLite",
+          "COORD-8/unrelated-writer-of-a-held-file/SQLite",
+          "COORD-4/stale-owner-control/PostgreSQL",
+          "COORD-2/commit-unknown/PostgreSQL");
 
   private static final Set<String> REQUIREMENTS =
       Set.of("COORD-1", "COORD-2", "COORD-3", "COORD-4", "COORD-5", "COORD-7");
@@ -39,8 +63,27 @@ class MatrixTest {
 
   @TempDir Path folder;
 
-  private static ScratchServer server() {
-    return new ScratchServer(TestAddresses.of("postgres"), true);
+  private final Databases databases = new Databases();
+
+  @AfterEach
+  void removeDatabases() throws IOException {
+    databases.close();
+  }
+
+  private void connect(Store store) throws IOException {
+    switch (store) {
+      case SQLITE -> {}
+      case POSTGRES -> databases.addPostgres(new ScratchServer(TestAddresses.of("postgres"), true));
+      case MONGODB ->
+          databases.addGeneric(store, GenericWorker.parse(MongoTestServer.config("live", "live")));
+      case CASSANDRA ->
+          databases.addGeneric(
+              store, GenericWorker.parse(CassandraTestServer.config("live", "live")));
+    }
+  }
+
+  private static List<Row> rows(Pattern titles) {
+    return Matrix.rows().stream().filter(row -> titles.matcher(row.title()).find()).toList();
   }
 
   private static Row row(String title) {
@@ -54,15 +97,13 @@ class MatrixTest {
   @Tag("matrix")
   @Tag("COORD-10")
   void rowsMatchExpectations() throws Exception {
-    List<Row> rows =
-        Stream.concat(Matrix.rows().stream(), GenericStoreRows.all().stream())
-            .filter(row -> ROWS.matcher(row.title()).find())
-            .toList();
-
-    ScratchServer server = server();
+    List<Row> rows = rows(ROWS);
+    for (Store store : rows.stream().map(Row::store).distinct().toList()) {
+      connect(store);
+    }
     List<Matrix.Outcome> outcomes =
-        new Matrix(server, false).run(rows, folder, System.out::println);
-    Report.write(outcomes, Versions.detect(server), Path.of("target", "matrix"));
+        new Matrix(databases, false).run(rows, folder, System.out::println);
+    Report.write(outcomes, Versions.detect(databases), Path.of("target", "matrix"));
     List<String> wrong =
         outcomes.stream()
             .filter(outcome -> outcome.verdict() != Verdict.MATCH)
@@ -74,8 +115,34 @@ class MatrixTest {
 
   @Test
   @Tag("COORD-10")
+  void sampleHasEachSemanticOnSqliteAndPostgres() {
+    for (Store store : Store.sql()) {
+      assertEquals(
+          IntStream.rangeClosed(1, 8).mapToObj(number -> "COORD-" + number).toList(),
+          rows(Pattern.compile(SAMPLE)).stream()
+              .filter(row -> row.store() == store && !row.isControl())
+              .map(Row::requirement)
+              .distinct()
+              .sorted()
+              .toList(),
+          store.title());
+    }
+  }
+
+  /** The sample shares its processors with other tests, so it must not limit a duration. */
+  @Test
+  @Tag("COORD-10")
+  void sampleHasNoUpperLimits() {
+    for (Row row : rows(Pattern.compile(SAMPLE))) {
+      assertFalse(
+          row.expected().values().stream().anyMatch(value -> value.startsWith("<")), row.title());
+    }
+  }
+
+  @Test
+  @Tag("COORD-10")
   void requirementsHaveControlRows() {
-    List<Row> rows = Matrix.rows();
+    List<Row> rows = rows(Pattern.compile("/(SQLite|PostgreSQL)"));
     assertTrue(rows.size() >= 16, "too few rows: " + rows.size());
     Set<String> controlled = new TreeSet<>();
     rows.stream().filter(Row::isControl).forEach(row -> controlled.add(row.requirement()));
@@ -99,8 +166,9 @@ class MatrixTest {
   }
 
   private void assertDetectsCorruption(String title, boolean forceJdbc) throws Exception {
-    Matrix matrix = new Matrix(server(), forceJdbc);
+    Matrix matrix = new Matrix(databases, forceJdbc);
     Row intact = row(title);
+    connect(intact.store());
     Path rowFolder = folder.resolve(intact.store() + " " + forceJdbc);
     assertEquals(Verdict.MATCH, matrix.run(intact, rowFolder.resolve("honest")).verdict());
     Row planted =

@@ -45,6 +45,16 @@ final class RestoreAndLatencyRows {
             null,
             Map.of("response", "Created", "longest write, ms", "<100", "publications", "1"),
             RestoreAndLatencyRows::unrelated));
+    rows.add(
+        new Row(
+            "COORD-8",
+            "unrelated-writer-untimed",
+            store,
+            null,
+            Map.of("response", "Created", "unrelated rows", "1", "publications", "1"),
+            store == Store.SQLITE
+                ? RestoreAndLatencyRows::writeAroundPublication
+                : RestoreAndLatencyRows::writeInsidePublication));
     if (store == Store.SQLITE) {
       rows.add(
           new Row(
@@ -135,6 +145,35 @@ final class RestoreAndLatencyRows {
       }
     }
     Files.deleteIfExists(Path.of(run.file() + "-shm"));
+  }
+
+  /**
+   * SQLite has one writer, so writes take turns with the publication. A failed write fails the
+   * command.
+   */
+  private static void writeAroundPublication(Run run) throws Exception {
+    WorkerProcess client = run.client();
+    client.call("counter u");
+    observePublication(run, client.call("longpublish 500 u"));
+    run.observeQuery("unrelated rows", "SELECT count(*) FROM revisions");
+  }
+
+  /** The write must commit while the publication is held in the middle of its transaction. */
+  private static void writeInsidePublication(Run run) throws Exception {
+    List<WorkerProcess> clients = run.clients(2);
+    String revision = clients.get(0).call("counter s");
+    try (Gate gate = new Gate(run, "BEFORE INSERT ON publication_parts FOR EACH ROW")) {
+      clients.get(0).send("publish p d 8 s " + revision);
+      gate.awaitBlocked();
+      clients.get(1).call("counter u");
+      run.observeQuery("unrelated rows", "SELECT count(*) FROM revisions WHERE key = 'u'");
+    }
+    observePublication(run, clients.get(0).receive());
+  }
+
+  private static void observePublication(Run run, String response) throws Exception {
+    run.observe("response", response.split(" ", -1)[0]);
+    run.observeQuery("publications", "SELECT count(*) FROM publications");
   }
 
   private static void unrelated(Run run) throws Exception {

@@ -49,13 +49,12 @@ final class Run implements AutoCloseable {
    * Creates the database and compiles the row's mutant, if any.
    *
    * @param folder an empty folder for this run
-   * @param server the PostgreSQL server; may be null for a SQLite row
    * @param forceJdbc whether to read through JDBC even if psql and sqlite3 are installed
    */
-  Run(Row row, Path folder, ScratchServer server, boolean forceJdbc)
+  Run(Row row, Path folder, Databases databases, boolean forceJdbc)
       throws IOException, SQLException {
     this.row = row;
-    this.server = server;
+    this.server = databases.postgres();
     this.folder = folder;
     if (row.removed() == null || row.removed().edits().isEmpty()) {
       mutatedClasses = null;
@@ -63,8 +62,7 @@ final class Run implements AutoCloseable {
       MutantCompiler.compile(row.removed(), folder);
       mutatedClasses = folder.resolve("classes").toString();
     }
-    genericDatabase =
-        Store.sql().contains(row.store()) ? null : GenericDatabase.create(row.store());
+    genericDatabase = databases.generic(row.store());
     if (genericDatabase != null) {
       database = null;
       reader = null;
@@ -190,7 +188,7 @@ final class Run implements AutoCloseable {
 
   private WorkerProcess launchGeneric(Path mark, String classes) throws IOException {
     List<String> arguments = new ArrayList<>(List.of(mark.toString(), row.store().name()));
-    arguments.addAll(genericDatabase.settings());
+    arguments.addAll(genericDatabase.settingLines());
     WorkerProcess client = WorkerProcess.launch(GenericWorker.class, arguments, classes, List.of());
     clients.add(client);
     marks.put(client, mark);
@@ -293,7 +291,7 @@ final class Run implements AutoCloseable {
   public void close() throws IOException, SQLException {
     clients.forEach(WorkerProcess::close);
     if (genericDatabase != null) {
-      genericDatabase.close();
+      genericDatabase.clear();
       return;
     }
     reader.close();

@@ -71,8 +71,10 @@ class SchemaParityTest {
     Row row = new Row("COORD-6", "trees", store, null, Map.of(), run -> {});
     Path storeFolder = folder.resolve(store.name());
     Files.createDirectories(storeFolder);
-    try (Run run =
-        new Run(row, storeFolder, new ScratchServer(TestAddresses.of("postgres"), true), false)) {
+    Databases databases = new Databases();
+    databases.addPostgres(new ScratchServer(TestAddresses.of("postgres"), true));
+    try (databases;
+        Run run = new Run(row, storeFolder, databases, false)) {
       run.client();
       assertEquals(
           run.query("SELECT count(*) FROM migrations"),

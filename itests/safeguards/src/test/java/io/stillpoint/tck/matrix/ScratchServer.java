@@ -19,8 +19,7 @@ import org.postgresql.Driver;
 final class ScratchServer implements AutoCloseable {
   private final Address address;
   private final boolean dedicated;
-  private final String prefix =
-      "stillpoint_contract_" + UUID.randomUUID().toString().substring(0, 8);
+  private final String prefix = newName();
   private final Set<String> databases = ConcurrentHashMap.newKeySet();
   private int created;
 
@@ -33,6 +32,11 @@ final class ScratchServer implements AutoCloseable {
   ScratchServer(Address address, boolean dedicated) {
     this.address = address;
     this.dedicated = dedicated;
+  }
+
+  /** Returns a random name by which an operator can recognize scratch data. */
+  static String newName() {
+    return "stillpoint_contract_" + UUID.randomUUID().toString().substring(0, 8);
   }
 
   boolean isDedicated() {

@@ -4,43 +4,45 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.sqlite.SQLiteDataSource;
 
 /**
  * The software versions used for a matrix run.
  *
- * @param sqlite the SQLite engine and driver
- * @param postgres the PostgreSQL server and driver, or empty if none was used
+ * @param databases the engine and driver of each backend that was used
  * @param sqlite3 the independent reader for SQLite
  * @param psql the independent reader for PostgreSQL
  * @param commit the Git commit, or the release of an installed server
  * @param uncommitted the names of modified files, or empty
  */
 record Versions(
-    String sqlite,
-    String postgres,
-    String sqlite3,
-    String psql,
-    String commit,
-    String uncommitted) {
+    Map<Store, String> databases, String sqlite3, String psql, String commit, String uncommitted) {
   /** The release of an installed server, or null during a build. */
   private static final String RELEASE = System.getProperty("stillpoint.tck.release");
 
-  /** Detects the versions. The server may be null. */
-  static Versions detect(ScratchServer server) throws Exception {
+  static Versions detect(Databases used) throws Exception {
     SQLiteDataSource source = new SQLiteDataSource();
     source.setUrl("jdbc:sqlite::memory:");
-    String postgres = "";
+    Map<Store, String> databases = new EnumMap<>(Store.class);
+    for (Store store : Store.values()) {
+      GenericDatabase generic = used.generic(store);
+      if (generic != null) {
+        databases.put(store, generic.version());
+      }
+    }
+    ScratchServer server = used.postgres();
     if (server != null) {
       try (Connection connection = server.connect()) {
-        postgres = of(connection);
+        databases.put(Store.POSTGRES, of(connection));
       }
     }
     try (Connection sqlite = source.getConnection()) {
+      databases.put(Store.SQLITE, of(sqlite));
       return new Versions(
-          of(sqlite),
-          postgres,
+          databases,
           IndependentReader.name("sqlite3"),
           IndependentReader.name("psql"),
           RELEASE == null ? git("rev-parse", "--short", "HEAD") : RELEASE,
@@ -49,11 +51,7 @@ record Versions(
   }
 
   String database(Store store) {
-    return switch (store) {
-      case SQLITE -> sqlite;
-      case POSTGRES -> postgres;
-      case MONGODB, CASSANDRA -> GenericDatabase.version(store);
-    };
+    return databases.get(store);
   }
 
   String reader(Store store) {

@@ -50,8 +50,9 @@ public enum MutantModule {
     if (Files.exists(source)) {
       return Files.readString(source);
     }
+    String path = (file.startsWith("metadata/") ? "server" : name) + "/" + file;
     try (InputStream packaged =
-        MutantModule.class.getResourceAsStream("/sources/io/stillpoint/" + name + "/" + file)) {
+        MutantModule.class.getResourceAsStream("/sources/io/stillpoint/" + path)) {
       if (packaged == null) {
         throw new NoSuchFileException(source.toString());
       }

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 public final class WorkerProcess implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 60;
 
+  private static boolean exiting;
+
   private final Process process;
   private final BufferedReader responses;
   private final OutputStream commands;
@@ -104,7 +106,18 @@ public final class WorkerProcess implements AutoCloseable {
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.redirectError(ProcessBuilder.Redirect.INHERIT);
-    return new WorkerProcess(builder.start());
+    synchronized (WorkerProcess.class) {
+      if (exiting) {
+        throw new IOException("The run was canceled.");
+      }
+      return new WorkerProcess(builder.start());
+    }
+  }
+
+  /** Kills this JVM's child processes, and refuses new workers, which could recreate a database. */
+  public static synchronized void killAllForExit() {
+    exiting = true;
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Starts a worker and waits until it is ready. */
