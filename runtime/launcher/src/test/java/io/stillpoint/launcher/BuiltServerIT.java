@@ -3,6 +3,7 @@ package io.stillpoint.launcher;
 import static io.stillpoint.launcher.testing.Requests.endpoint;
 import static io.stillpoint.launcher.testing.Requests.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -223,6 +224,7 @@ class BuiltServerIT {
     runExpecting(0, "stop", "--data", "d");
 
     tck.get(0).onExit().get(30, TimeUnit.SECONDS);
+    assertFalse(Files.exists(folder.resolve("contract/work")));
   }
 
   @Test

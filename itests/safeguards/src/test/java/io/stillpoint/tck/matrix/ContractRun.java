@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +29,8 @@ import javax.tools.ToolProvider;
  * passed, and 1 otherwise.
  */
 public final class ContractRun {
+  private static final CompletableFuture<Void> ENDED = new CompletableFuture<>();
+
   private ContractRun() {}
 
   private record Result(boolean passed, String summary) {
@@ -43,6 +47,8 @@ public final class ContractRun {
       result = Result.failed("Cannot create scratch databases: " + e.getMessage());
     } catch (IOException | RuntimeException e) {
       result = Result.failed("The run did not finish: " + e);
+    } finally {
+      ENDED.complete(null);
     }
     System.out.println(result.summary().replaceAll("\\s+", " "));
     System.exit(result.passed() ? 0 : 1);
@@ -155,6 +161,8 @@ public final class ContractRun {
   /** Removes the client processes, scratch databases and working files. */
   private static void clean(Databases databases, Path work) {
     WorkerProcess.killAllForExit();
+    // A canceled run writes files until it fails to start its next client.
+    ENDED.completeOnTimeout(null, 15, TimeUnit.SECONDS).join();
     try {
       databases.close();
       try (Stream<Path> files = Files.walk(work)) {
