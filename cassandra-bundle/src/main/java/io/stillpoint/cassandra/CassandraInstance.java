@@ -1,5 +1,6 @@
 package io.stillpoint.cassandra;
 
+import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.StorageException;
@@ -36,7 +37,7 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
   private final Interceptor interceptor;
   private final DropPoller poller;
   private final StorageEngine storage =
-      new DelegatingStorage(this::requireSession, () -> CassandraStorage.LIMITS, this::abort);
+      new DelegatingStorage(this::requireSession, this::limits, this::abort);
 
   private final SnapshotEngine snapshots = this::rejectSnapshot;
 
@@ -105,7 +106,7 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
     try (CassandraStorage session =
         new CassandraStorage(
             database,
-            settings.cqlTables(),
+            settings.cqlTables(), settings.slots(),
             settings.concurrency(),
             settings.controlPlaneDelay(),
             poller)) {
@@ -134,4 +135,6 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
       latest.abort();
     }
   }
+
+private Limits limits() { return CassandraStorage.limits(settings.slots()); }
 }

@@ -1,5 +1,6 @@
 package io.stillpoint.cassandra;
 
+import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
@@ -20,6 +21,7 @@ import java.time.Duration;
  *
  * @param allowPeriodicCommitLog whether to accept nodes that acknowledge a write before syncing it
  * @param cqlTables the maximum number of CQL tables for items and indexes
+ * @param slots the maximum number of long operations at once
  * @param controlPlaneDelay the minimum duration of a table state transition
  * @param concurrency the maximum number of concurrent calls
  */
@@ -28,7 +30,7 @@ public record Settings(
     Address address,
     int replicationFactor,
     boolean allowPeriodicCommitLog,
-    int cqlTables,
+    int cqlTables, int slots,
     Duration controlPlaneDelay,
     int concurrency)
     implements InstanceSettings {
@@ -101,6 +103,8 @@ public record Settings(
               "The most CQL tables for items and indexes. Further tables and indexes share"
                   + " them.");
 
+private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
+
   /**
    * Parses an instance's configuration.
    *
@@ -121,7 +125,7 @@ public record Settings(
         address,
         values.get(REPLICATION_FACTOR),
         values.get(ALLOW_PERIODIC_COMMIT_LOG),
-        values.get(CQL_TABLES),
+        values.get(CQL_TABLES), values.get(SLOTS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY));
   }

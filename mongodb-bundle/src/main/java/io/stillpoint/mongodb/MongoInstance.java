@@ -115,8 +115,7 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
         (long) settings.maxBatchMegabytes() << 20,
         permits.total(),
         free,
-        permits.total(),
-        permits.total());
+        settings.slots(), settings.slots());
   }
 
   private TableSnapshot openSnapshot(String account, String table, Deadline deadline) {

@@ -1,5 +1,6 @@
 package io.stillpoint.mongodb;
 
+import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.secret;
@@ -18,6 +19,7 @@ import java.time.Duration;
  * The validated settings of one instance.
  *
  * @param permits the maximum number of open snapshots
+ * @param slots the maximum number of long operations at once
  * @param maxBatchMegabytes the maximum size of one atomic write in MiB, including its index entries
  * @param controlPlaneDelay the minimum duration of a table state transition
  * @param concurrency the maximum number of concurrent calls
@@ -25,7 +27,7 @@ import java.time.Duration;
 public record Settings(
     String instance,
     Address address,
-    int permits,
+    int permits, int slots,
     int maxBatchMegabytes,
     Duration controlPlaneDelay,
     int concurrency)
@@ -81,6 +83,8 @@ public record Settings(
           .defaultsTo(4)
           .describedAs("The most open snapshots.");
 
+private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
+
   /** A transaction must fit in MongoDB's cache. The default fits in the smallest, 256 MiB. */
   private static final Setting<Integer> MAX_BATCH_MEGABYTES =
       SCHEMA
@@ -105,7 +109,7 @@ public record Settings(
     return new Settings(
         values.get(InstanceKeys.INSTANCE),
         address,
-        values.get(PERMITS),
+        values.get(PERMITS), SlotsSetting.requireWithinPool(values.get(SLOTS), "the uri's maxPoolSize", address.poolSize()),
         values.get(MAX_BATCH_MEGABYTES),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY));

@@ -69,7 +69,7 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
             settings.instance(),
             this::requireSession,
             settings.connections(),
-            permits,
+            permits, settings.slots(),
             settings.controlPlaneDelay(),
             poller,
             this::abort);

@@ -1,5 +1,6 @@
 package io.stillpoint.postgres;
 
+import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param catalog the catalog database, or null to store the catalog with the data
  * @param connections the size of the data database's pool
  * @param catalogConnections the size of the catalog database's pool; unused without one
+ * @param slots the maximum number of long operations at once
  * @param controlPlaneDelay the minimum duration of a table state transition
  * @param concurrency the maximum number of concurrent calls, including those waiting for a
  *     connection
@@ -41,7 +43,7 @@ public record Settings(
     Address address,
     @Nullable Address catalog,
     int connections,
-    int catalogConnections,
+    int catalogConnections, int slots,
     Duration controlPlaneDelay,
     int concurrency,
     @Nullable Path epochMark)
@@ -120,7 +122,9 @@ public record Settings(
               "The maximum size of the pool. Snapshots can use up to half. One more"
                   + " connection is outside the pool.");
 
-  private static final Setting<String> CATALOG_DATABASE =
+  private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, CONNECTIONS);
+
+private static final Setting<String> CATALOG_DATABASE =
       SCHEMA
           .declare("catalogDatabase", text("the name of an existing database"))
           .optional("None")
@@ -195,7 +199,7 @@ public record Settings(
         address,
         parseCatalog(values, address),
         values.get(CONNECTIONS),
-        values.get(CATALOG_CONNECTIONS),
+        values.get(CATALOG_CONNECTIONS), SlotsSetting.read(values, SLOTS, CONNECTIONS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY),
         dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + "-epoch"));
@@ -275,7 +279,7 @@ public record Settings(
         address,
         null,
         CONNECTIONS.defaultValue(),
-        CATALOG_CONNECTIONS.defaultValue(),
+        CATALOG_CONNECTIONS.defaultValue(), SlotsSetting.maximum(CONNECTIONS.defaultValue()),
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
         InstanceKeys.CONCURRENCY.defaultValue(),
         epochMark);
@@ -288,7 +292,7 @@ public record Settings(
         address,
         newCatalog,
         connections,
-        catalogConnections,
+        catalogConnections, slots,
         controlPlaneDelay,
         concurrency,
         epochMark);
@@ -297,7 +301,7 @@ public record Settings(
   /** Returns a copy with a different control-plane delay. */
   public Settings withControlPlaneDelay(Duration delay) {
     return new Settings(
-        instance, address, catalog, connections, catalogConnections, delay, concurrency, epochMark);
+        instance, address, catalog, connections, catalogConnections, slots, delay, concurrency, epochMark);
   }
 
   /** Autovacuum removes them, and altering a table regularly would keep canceling it. */

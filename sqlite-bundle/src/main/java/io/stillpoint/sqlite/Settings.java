@@ -1,5 +1,6 @@
 package io.stillpoint.sqlite;
 
+import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.text;
@@ -25,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param controlPlaneDelay the minimum duration of a table state transition
  * @param concurrency the maximum number of concurrent calls
  * @param readers the number of read connections. An in-memory database has a single connection, and
- *     uses this value only to compute its permits.
+ *     uses this value only to compute its limits.
+ * @param slots the maximum number of long operations at once, including open snapshots (LITE-3)
  */
 public record Settings(
-    String instance, @Nullable Path path, Duration controlPlaneDelay, int concurrency, int readers)
+    String instance, @Nullable Path path, Duration controlPlaneDelay, int concurrency, int readers, int slots)
     implements InstanceSettings {
   /** The keys of {@code etc/io.stillpoint.sqlite-NAME.cfg}. */
   public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
@@ -53,8 +55,9 @@ public record Settings(
           .declare("readers", integer(1, 64))
           .defaultsTo(8)
           .describedAs(
-              "The number of read connections. Snapshots and online copies share half as"
-                  + " many slots, at least one.");
+              "The number of read connections. There are half as many permits, at least one.");
+
+private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, READERS);
 
   /** Begins a name that SQLite or its driver would not take as a file's, such as a URI. */
   private static final Pattern SPECIAL_NAME =
@@ -82,7 +85,7 @@ public record Settings(
         memory ? null : resolvePath(path, dataFolder),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY),
-        values.get(READERS));
+        values.get(READERS), SlotsSetting.read(values, SLOTS, READERS));
   }
 
   private static Path resolvePath(String path, @Nullable Path dataFolder) {
@@ -121,7 +124,7 @@ public record Settings(
         path,
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
         InstanceKeys.CONCURRENCY.defaultValue(),
-        READERS.defaultValue());
+        READERS.defaultValue(), SlotsSetting.maximum(READERS.defaultValue()));
   }
 
   @Override
@@ -147,6 +150,7 @@ public record Settings(
   @Override
   public Map<String, ?> serviceProperties() {
     Map<String, Object> properties = new HashMap<>(InstanceSettings.super.serviceProperties());
+properties.put(SNAPSHOTS_TAKE_SLOTS, true);
     if (path != null) {
       properties.put(PATH_PROPERTY, path.toAbsolutePath().toString());
     }

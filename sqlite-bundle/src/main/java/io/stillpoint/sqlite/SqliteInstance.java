@@ -62,10 +62,10 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
     super(settings, listener, BACKOFF);
     this.settings = settings;
     file = settings.path() == null ? null : new DatabaseFile(settings.path());
-    slots = new Permits(settings.instance(), settings.permits(), "slot");
+    slots = new Permits(settings.instance(), settings.slots(), "slot");
     storage =
         new DelegatingStorage(
-            () -> requireSession().storage(), () -> SqliteStorage.limits(slots), this::abort);
+            () -> requireSession().storage(), () -> SqliteStorage.limits(settings.permits(), slots), this::abort);
 
     snapshots =
         new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, steps);
@@ -160,7 +160,7 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
             this::onFailure);
     try {
       SqliteStorage opened =
-          SqliteStorage.start(settings.instance(), database, slots, settings.controlPlaneDelay());
+          SqliteStorage.start(settings.instance(), database, settings.permits(), slots, settings.controlPlaneDelay());
       setSession(new Session(database, opened));
       report(InstanceStatus.SERVING, null);
       while (!isClosing() && failure == null) {

@@ -1,5 +1,7 @@
 package io.stillpoint.sqlite;
 
+import io.stillpoint.api.backend.BackendProperties;
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -24,7 +26,7 @@ class SettingsParserTest {
         Settings.file("local", Path.of("/data/local.db")),
         settings(Map.of("instance", "local", "path", "/data/local.db")));
     assertEquals(
-        new Settings("m", null, Duration.ZERO, 1, 8),
+        new Settings("m", null, Duration.ZERO, 1, 8, 4),
         settings(
             Map.of("instance", "m", "memory", "true", "controlPlaneDelay", "0", "concurrency", 1)));
   }
@@ -85,4 +87,18 @@ class SettingsParserTest {
                 () -> settings(Map.of("instance", "i", "path", path)))
             .getMessage());
   }
+@Test @Tag("SNAP-8")
+void publishesSlotsApartFromPermits() {
+Map<String, ?> properties = settings(Map.of("instance", "i", "memory", "true", "slots", "1")).serviceProperties();
+assertEquals(1, properties.get(BackendProperties.SLOTS));
+assertEquals(4, properties.get(BackendProperties.PERMITS));
+}
+
+@Test @Tag("SNAP-8")
+void refusesMoreSlotsThanHalfOfPool() {
+assertEquals(4, settings(Map.of("instance", "i", "memory", "true", "slots", "4")).slots());
+assertEquals("slots=5: use at most 4 with readers=8, or raise readers."
+ + " Long operations may take only half of the connections.",
+assertThrows(IllegalArgumentException.class, () -> settings(Map.of("instance", "i", "memory", "true", "slots", "5"))).getMessage());
+}
 }

@@ -49,11 +49,11 @@ import org.slf4j.LoggerFactory;
 
 /** Implements the storage contract for one connection to a keyspace. Thread-safe. */
 public final class CassandraStorage implements StorageEngine, AutoCloseable {
-  /**
-   * Admits a transaction of 100 items with all their derived entries. One row may hold a whole
-   * batch as its intent, and Cassandra's stock limit on a write is 16 MiB.
-   */
-  public static final Limits LIMITS = new Limits(6_000, 14L << 20, 0, 0, 0, 0);
+  /** Admits a transaction of 100 items with all their derived entries. */
+private static final int MAX_BATCH_ENTRIES = 6_000;
+
+/** One row may hold a whole batch as its intent, and Cassandra's stock limit on a write is 16 MiB. */
+private static final long MAX_BATCH_BYTES = 14L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(CassandraStorage.class);
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
@@ -64,7 +64,8 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   private static final Duration SYNCHRONOUS_DROP = Duration.ofSeconds(1);
 
   private final Database database;
-  private final Duration dropDelay;
+  private final int slots;
+private final Duration dropDelay;
   private final DropPoller poller;
   private final Definitions definitions;
   private final CommitProtocol protocol;
@@ -80,12 +81,13 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   /** Creates the storage. The caller must close it before the database. */
   public CassandraStorage(
       Database database,
-      int cqlTables,
+      int cqlTables, int slots,
       int concurrency,
       Duration controlPlaneDelay,
       DropPoller poller) {
     this.database = database;
-    this.poller = poller;
+    this.slots = slots;
+this.poller = poller;
     calls = new BlockingCalls(database.threadName() + "-call", concurrency);
     dropDelay =
         controlPlaneDelay.compareTo(SYNCHRONOUS_DROP) < 0 ? Duration.ZERO : controlPlaneDelay;
@@ -259,7 +261,7 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
     return calls.commit(
         deadline,
         () -> {
-          batch.requireWithin(LIMITS.maxBatchEntries(), LIMITS.maxBatchBytes());
+          batch.requireWithin(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES);
           try {
             CommitOutcome outcome =
                 withTables(
@@ -333,8 +335,10 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
 
   @Override
   public Limits limits() {
-    return LIMITS;
-  }
+    return limits(slots); }
+
+/** Returns the limits of an instance, which has no permits because it has no snapshots. */
+public static Limits limits(int slots) { return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, 0, 0, slots, slots); }
 
   @Override
   public Diagnostics diagnostics() {

@@ -1,5 +1,6 @@
 package io.stillpoint.mongodb.database;
 
+import com.mongodb.connection.ConnectionPoolSettings;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCredential;
@@ -55,7 +56,14 @@ public record Address(
     }
   }
 
-  private static ConnectionString parseOffline(String uri) {
+  /** Returns the most connections that the driver opens to one host. */
+public int poolSize() {
+int size = ConnectionPoolSettings.builder().applyConnectionString(parseOffline(uri)).build().getMaxSize();
+// The driver takes 0 for "no limit".
+return size == 0 ? Integer.MAX_VALUE : size;
+}
+
+private static ConnectionString parseOffline(String uri) {
     try {
       // Parsing the SRV form would query DNS, which must not block activation.
       return new ConnectionString(uri, /* dnsClient= */ (name, type) -> List.of());

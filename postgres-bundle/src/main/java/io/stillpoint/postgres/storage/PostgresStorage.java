@@ -68,6 +68,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   private final Supplier<Databases> current;
   private final Permits permits;
+private final int slots;
   private final Duration controlPlaneDelay;
   private final DropPoller poller;
   private final Runnable onAbort;
@@ -93,12 +94,13 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
       String instance,
       Supplier<Databases> current,
       int connections,
-      Permits permits,
+      Permits permits, int slots,
       Duration controlPlaneDelay,
       DropPoller poller,
       Runnable onAbort) {
     this.current = current;
     this.permits = permits;
+this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
     this.poller = poller;
     this.onAbort = onAbort;
@@ -265,8 +267,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
         MAX_BATCH_BYTES,
         permits.total(),
         free,
-        permits.total(),
-        permits.total());
+        slots, slots);
   }
 
   @Override

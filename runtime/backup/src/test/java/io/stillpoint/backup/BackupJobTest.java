@@ -1,5 +1,6 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.api.backend.BackendProperties;
 import static io.stillpoint.backup.BackupServer.TABLE;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
@@ -157,6 +158,9 @@ class BackupJobTest extends BackupFixture {
   @Tag("SNAP-8")
   @Tag("BKP-7")
   void limitsRestoresAndRemovesCanceledTable() {
+Map<String, Object> properties = TestEngine.properties("local");
+properties.put(BackendProperties.SLOTS, 2);
+server.engine.backends.services().updateStorage(backend.storage(), properties);
     String id = server.backUp();
     pauseAt(BackupStep.BATCH_LOADED);
     String first = server.backups.restore(id, "First", null);

@@ -63,7 +63,8 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   private final String instance;
   private final Database database;
   private final Catalog catalog;
-  private final Permits slots;
+  private final int permits;
+private final Permits slots;
   private final ItemCache cache = new ItemCache(CACHE_BYTES);
   private final CachedReads reads;
   private final RangeReads ranges;
@@ -76,12 +77,13 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
       String instance,
       Database database,
       Catalog catalog,
-      Permits slots,
+      int permits, Permits slots,
       Duration controlPlaneDelay) {
     this.instance = instance;
     this.database = database;
     this.catalog = catalog;
-    this.slots = slots;
+    this.permits = permits;
+this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
     PointReads points = new PointReads(catalog);
     reads = new CachedReads(database, catalog, cache, points);
@@ -95,10 +97,10 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
 
   /** Loads the catalog and starts the writer and the reclaimer. */
   public static SqliteStorage start(
-      String instance, Database database, Permits slots, Duration controlPlaneDelay) {
+      String instance, Database database, int permits, Permits slots, Duration controlPlaneDelay) {
     Catalog catalog = database.read(Catalog::load, Deadline.after(Duration.ofSeconds(30)));
     SqliteStorage storage =
-        new SqliteStorage(instance, database, catalog, slots, controlPlaneDelay);
+        new SqliteStorage(instance, database, catalog, permits, slots, controlPlaneDelay);
     // The catalog goes first: a cached item must not be newer than its table's published revision.
     database.start(catalog, storage.cache);
     storage.reclaimer.start();
@@ -257,14 +259,16 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   }
 
   /** Returns the instance's limits, which also apply while no database is open. */
-  public static Limits limits(Permits slots) {
+  public static Limits limits(int permits, Permits slots) {
     int free = slots.free();
-    return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, slots.total(), free, slots.total(), free);
+    // A snapshot or copy takes one of each. The slots run out first, since there are never more.
+int freePermits = permits - (slots.total() - free);
+return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, permits, freePermits, slots.total(), free);
   }
 
   @Override
   public Limits limits() {
-    return limits(slots);
+    return limits(permits, slots);
   }
 
   @Override

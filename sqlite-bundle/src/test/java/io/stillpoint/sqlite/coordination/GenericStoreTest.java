@@ -92,7 +92,7 @@ class GenericStoreTest {
 
   @BeforeEach
   void open() {
-    database = SqliteFixture.serving(new Settings("t", null, Duration.ZERO, 8, 1));
+    database = SqliteFixture.serving(new Settings("t", null, Duration.ZERO, 8, 1, 1));
     storage = database.instance.storage();
   }
 

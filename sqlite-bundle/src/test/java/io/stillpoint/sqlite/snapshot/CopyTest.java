@@ -123,7 +123,7 @@ class CopyTest {
   @Test
   @Tag("LITE-3")
   void sharesSlotsWithSnapshots() throws Exception {
-    Settings one = new Settings("t", folder.resolve("t.db"), java.time.Duration.ZERO, 64, 2);
+    Settings one = new Settings("t", folder.resolve("t.db"), java.time.Duration.ZERO, 64, 2, 1);
     try (SqliteFixture started = SqliteFixture.serving(one)) {
       StoredTable table = TestTables.active(started, "a");
       TestTables.load(started, table, 20_000, 400);

@@ -154,8 +154,8 @@ class SnapshotTest {
   void rejectsMissingCreatingOrDeletingTable(boolean memory) {
     Settings settings =
         memory
-            ? new Settings("t", null, Duration.ofMinutes(30), 64, 8)
-            : new Settings("t", folder.resolve("t.db"), Duration.ofMinutes(30), 64, 8);
+            ? new Settings("t", null, Duration.ofMinutes(30), 64, 8, 4)
+            : new Settings("t", folder.resolve("t.db"), Duration.ofMinutes(30), 64, 8, 4);
     try (SqliteFixture started = SqliteFixture.serving(settings)) {
       TableDefinition creating = TestTables.definition("new", TableStatus.CREATING, List.of());
       TestTables.create(started, creating, creating.spaces());

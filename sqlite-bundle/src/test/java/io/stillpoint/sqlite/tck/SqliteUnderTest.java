@@ -72,7 +72,7 @@ final class SqliteUnderTest implements BackendUnderTest {
                 defaults.path(),
                 delay,
                 defaults.concurrency(),
-                defaults.readers())));
+                defaults.readers(), defaults.slots())));
   }
 
   private Settings settings() {

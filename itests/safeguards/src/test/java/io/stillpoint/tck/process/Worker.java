@@ -97,8 +97,7 @@ final class Worker {
                 null,
                 // Small pools, so that 16 workers and a server fit PostgreSQL's default connection
                 // limit.
-                4,
-                4,
+                4, 4, 2,
                 Duration.ZERO,
                 64,
                 Path.of(arguments[1])),

@@ -62,7 +62,7 @@ final class FuzzedEngine {
             folder,
             Map.of(ServerKeys.PID, Map.of("instantTables", "true"), BackupSettings.PID, Map.of()),
             Map.of());
-    storage = new MemoryStorage();
+    storage = new MemoryStorage(/* slots= */ 4);
     BackendDirectory backends = container.get(BackendDirectory.class);
     backends
         .services()

@@ -51,7 +51,7 @@ public final class FaultyBackend implements BundleActivator {
           .newInstance()
           .start();
     }
-    MemoryStorage storage = new MemoryStorage();
+    MemoryStorage storage = new MemoryStorage(/* slots= */ 4);
     Faults faults = new Faults();
     Dictionary<String, Object> properties = properties(instance);
     context.registerService(

@@ -18,7 +18,13 @@ public interface InstanceSettings {
   /** The Boolean service property for {@link #purgesDeletedEntries}. */
   String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
 
-  /** Returns the instance name. */
+  /**
+ * An optional Boolean service property: an open snapshot takes a slot as well as a permit (LITE-3).
+ * The backend must then count its open snapshots in {@code Limits.freeSlots}.
+ */
+String SNAPSHOTS_TAKE_SLOTS = "stillpoint.snapshotsTakeSlots";
+
+/** Returns the instance name. */
   String instance();
 
   /** Returns the minimum duration of a table state transition (DROP-10). */
@@ -27,8 +33,11 @@ public interface InstanceSettings {
   /** Returns the maximum number of concurrent calls. */
   int concurrency();
 
-  /** Returns the maximum number of open snapshots, which is also the number of slots (SNAP-8). */
+  /** Returns the maximum number of open snapshots (SNAP-8). */
   int permits();
+
+/** Returns the maximum number of long operations at once; see {@link SlotsSetting}. */
+int slots();
 
   /** Describes where the data is stored, for messages. Must not contain secrets. */
   String location();
@@ -53,8 +62,7 @@ public interface InstanceSettings {
         concurrency(),
         BackendProperties.PERMITS,
         permits(),
-        BackendProperties.SLOTS,
-        permits(),
+        BackendProperties.SLOTS, slots(),
         BackendProperties.DURABLE,
         durable(),
         PURGES_DELETED_ENTRIES,

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.backend;
 
+import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
@@ -57,8 +58,8 @@ public final class JobBudget {
   public enum Category {
     /** A swap, a migration or a backfill, which takes only a slot. */
     TRANSFER(null),
-    /** Takes only a slot, which the backend counts as well. */
-    ONLINE_COPY(null),
+    /** An online copy, or a snapshot that is being opened. Takes only a slot, which the backend counts as well. */
+LONG_READ(null),
     /** Takes only a heap share. The permit of its snapshot protects the database. */
     BACKUP("backup or export"),
     /** Takes a heap share and a slot. */
@@ -74,12 +75,12 @@ public final class JobBudget {
     }
 
     /** Returns how many of this category's heap shares the jobs of one instance may have. */
-    private int sharesPerInstance(int permits) {
+    private int sharesPerInstance(int slots) {
       return switch (this) {
-        // Snapshot permits cover at most half of an instance's pool, so this is at most a quarter.
-        case RESTORE -> Math.max(1, permits / 2);
+        // Slots cover at most half of an instance's pool, so this is at most a quarter.
+        case RESTORE -> Math.max(1, slots / 2);
         case VERIFICATION -> 1;
-        case TRANSFER, ONLINE_COPY, BACKUP -> Integer.MAX_VALUE;
+        case TRANSFER, LONG_READ, BACKUP -> Integer.MAX_VALUE;
       };
     }
   }
@@ -156,10 +157,10 @@ public final class JobBudget {
 
   private synchronized List<String> holders(String instance, int usedByBackend) {
     List<Claim> held = select(instance, true);
-    int copies =
-        (int) held.stream().filter(claim -> claim.category == Category.ONLINE_COPY).count();
+    int countedTwice =
+        (int) held.stream().filter(claim -> claim.category == Category.LONG_READ).count();
     List<String> holders = new ArrayList<>(describe(held));
-    holders.addAll(Collections.nCopies(Math.max(0, usedByBackend - copies), "open snapshot"));
+    holders.addAll(Collections.nCopies(Math.max(0, usedByBackend - countedTwice), "open snapshot"));
     return holders;
   }
 
@@ -216,7 +217,22 @@ public final class JobBudget {
       return (category.heapUsers == null || tryAcquireHeapShare(wanted)) && tryAcquireSlot(wanted);
     }
 
-    /** Takes or keeps the heap share of a {@link Category#BACKUP}, which needs no instance. */
+    /**
+ * Like {@link #tryAcquire}, for work that does not wait for its turn.
+ *
+ * @throws LimitExceededException if no slot is free, naming the holders
+ */
+public void acquireNow(String wanted) {
+if (!tryAcquire(wanted)) {
+List<String> ahead = new ArrayList<>(holders(wanted));
+releaseSlot();
+waiters(wanted).forEach(waiter -> ahead.add(waiter + " (waiting)"));
+throw new LimitExceededException("Instance '%s' has no free slot. Its slots are taken by: %s. Wait for one to finish, or cancel one (see job:list)."
+.formatted(wanted, String.join(", ", ahead)));
+}
+}
+
+/** Takes or keeps the heap share of a {@link Category#BACKUP}, which needs no instance. */
     public boolean tryAcquireHeapShare() {
       return tryAcquireHeapShare(NO_INSTANCE);
     }
@@ -230,7 +246,7 @@ public final class JobBudget {
 
     private boolean tryAcquireHeapShare(String wanted) {
       Registration<StorageEngine> current = backends.services().storage(wanted);
-      int limit = category.sharesPerInstance(current == null ? 0 : current.properties().permits());
+      int limit = category.sharesPerInstance(current == null ? 0 : current.properties().slots());
       synchronized (JobBudget.this) {
         List<String> inUse =
             heapShares.entrySet().stream()

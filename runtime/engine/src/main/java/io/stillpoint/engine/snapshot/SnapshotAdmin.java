@@ -214,14 +214,9 @@ public final class SnapshotAdmin implements Snapshots {
 
   private long runCopy(String instance, Path file, LongConsumer progress) {
     try (JobBudget.Claim claim =
-        backends.budget().claim(Category.ONLINE_COPY, () -> "online copy to " + file)) {
+        backends.budget().claim(Category.LONG_READ, () -> "online copy to " + file)) {
       OnlineCopy copy = directory.copies(instance);
-      if (!claim.tryAcquire(instance)) {
-        throw new LimitExceededException(
-            "No slot is free. The holders are: "
-                + String.join(", ", backends.budget().holders(instance))
-                + ". Try again when one has finished.");
-      }
+      claim.acquireNow(instance);
       return copy.copyTo(file, progress);
     } catch (MissingServiceException e) {
       throw new AdminException(Throwables.message(e));

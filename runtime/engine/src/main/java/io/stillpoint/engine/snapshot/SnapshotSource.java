@@ -1,5 +1,7 @@
 package io.stillpoint.engine.snapshot;
 
+import io.stillpoint.engine.backend.JobBudget.Category;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
@@ -121,7 +123,7 @@ public final class SnapshotSource {
       SnapshotEngine engine = directory.snapshots(instance);
       SampledItems sample = new SampledItems(backends, instance, copy.stored());
       TableSnapshot opened =
-          engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
+          openWithinSlots(engine, instance, account, table);
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         return track(engine, opened, instance, purpose, anyOrder).checking(sample);
       }
@@ -131,6 +133,21 @@ public final class SnapshotSource {
   }
 
   /**
+ * Opens a snapshot, unless it needs a slot and none is free (LITE-3). The backend cannot tell,
+ * because only the engine counts jobs. The claim lasts until the backend counts the snapshot.
+ */
+private TableSnapshot openWithinSlots(SnapshotEngine engine, String instance, String account, String table) {
+try (JobBudget.Claim claim = backends.budget().claim(Category.LONG_READ, () -> "snapshot of " + table)) {
+if (snapshotsTakeSlots(instance)) { claim.acquireNow(instance); }
+return engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
+}
+}
+
+private boolean snapshotsTakeSlots(String instance) {
+try (Lease<StorageEngine> lease = backends.lease(instance)) { return lease.properties().snapshotsTakeSlots(); }
+}
+
+/**
    * Opens a snapshot of a table, or returns empty if its backend has no snapshots. The caller
    * closes the result.
    *

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.snapshot;
 
+import io.stillpoint.support.config.InstanceSettings;
+import io.stillpoint.engine.backend.JobBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -481,4 +483,21 @@ class SnapshotAdminTest {
         AdminException.class,
         () -> snapshots.copy("other", folder.resolve("b.db"), progress -> {}));
   }
+
+@Test @Tag("LITE-3")
+void refusesSnapshotWhileJobHoldsOnlySlot() throws Exception {
+table("Numbers", 3);
+Map<String, Object> properties = new HashMap<>(PROPERTIES);
+properties.put(BackendProperties.SLOTS, 1);
+properties.put(InstanceSettings.SNAPSHOTS_TAKE_SLOTS, true);
+backends.services().updateStorage(backend.storage(), properties);
+ExportRequest request = ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a"));
+try (JobBudget.Claim swap = backends.budget().claim(JobBudget.Category.TRANSFER, () -> "swap of Music")) {
+swap.acquireNow("local");
+String refusal = assertThrows(AdminException.class, () -> snapshots.export(request, progress -> true)).getMessage();
+assertTrue(refusal.contains("Its slots are taken by: swap of Music."), refusal);
+}
+assertEquals(3, snapshots.export(request, progress -> true).items());
+assertEquals(List.of(), backends.budget().holders("local"));
+}
 }

@@ -92,12 +92,12 @@ public final class TestBackend implements AutoCloseable {
 
   /** Starts an empty in-memory SQLite instance. */
   public static TestBackend inMemory() {
-    return new TestBackend(new Settings("local", null, DELAY, 8, 1));
+    return new TestBackend(new Settings("local", null, DELAY, 8, 1, 1));
   }
 
   /** Starts a SQLite instance on a new or existing file. */
   public static TestBackend inFile(Path file) {
-    return new TestBackend(new Settings("local", file, DELAY, 8, 2));
+    return new TestBackend(new Settings("local", file, DELAY, 8, 2, 1));
   }
 
   /**
