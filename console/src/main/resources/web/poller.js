@@ -16,18 +16,25 @@ const WAKE_REASONS = {
 
 const TABLE_COLUMNS = { Table: (row) => el('strong', row.table), Instance: (row) => chip(row.instance) };
 
-function drops(rows) {
+function lockHolder({ session, snapshot, heldSince }) {
+  return [
+    snapshot ? `Snapshot ${snapshot.id}: ${snapshot.purpose}` : session,
+    el('.caption', snapshot ? `${session}; end it with snapshot:close ${snapshot.id}` : 'Not a snapshot of this server'),
+    heldSince && el('.caption', `Transaction began ${format.time(heldSince)}`),
+  ];
+}
+
+function drops(deferred) {
+  const rows = deferred.flatMap((drop) => (
+    drop.holders.length === 0 ? [drop] : drop.holders.map((holder) => ({ ...drop, holder }))));
   if (rows.length === 0) {
     return empty('No drop is blocked', 'A deleted table appears here while a database session holds a lock on it.');
   }
   return table(rows, {
     ...TABLE_COLUMNS,
     'Waiting since': (row) => format.time(row.since),
-    'Lock holder': (row) => [
-      row.session || 'Unknown; see the log',
-      row.heldSince && el('.caption', `Transaction began ${format.time(row.heldSince)}`),
-    ],
-    Lock: (row) => [row.lockMode, el('.caption', row.object)],
+    'Lock holder': ({ holder }) => (holder ? lockHolder(holder) : 'Unknown; see the log'),
+    Locks: ({ holder }) => holder && [holder.lockModes.join(', '), el('.caption', format.plural(holder.objects.length, 'object'))],
   });
 }
 

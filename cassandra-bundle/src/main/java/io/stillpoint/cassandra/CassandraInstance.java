@@ -1,8 +1,8 @@
 package io.stillpoint.cassandra;
 
-import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.snapshot.SnapshotEngine;
@@ -106,7 +106,8 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
     try (CassandraStorage session =
         new CassandraStorage(
             database,
-            settings.cqlTables(), settings.slots(),
+            settings.cqlTables(),
+            settings.slots(),
             settings.concurrency(),
             settings.controlPlaneDelay(),
             poller)) {
@@ -136,5 +137,7 @@ public final class CassandraInstance extends RemoteInstance<CassandraStorage> {
     }
   }
 
-private Limits limits() { return CassandraStorage.limits(settings.slots()); }
+  private Limits limits() {
+    return CassandraStorage.limits(settings.slots());
+  }
 }

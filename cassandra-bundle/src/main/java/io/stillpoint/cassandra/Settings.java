@@ -1,6 +1,5 @@
 package io.stillpoint.cassandra;
 
-import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
@@ -14,6 +13,7 @@ import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
+import io.stillpoint.support.config.SlotsSetting;
 import java.time.Duration;
 
 /**
@@ -30,7 +30,8 @@ public record Settings(
     Address address,
     int replicationFactor,
     boolean allowPeriodicCommitLog,
-    int cqlTables, int slots,
+    int cqlTables,
+    int slots,
     Duration controlPlaneDelay,
     int concurrency)
     implements InstanceSettings {
@@ -103,7 +104,7 @@ public record Settings(
               "The most CQL tables for items and indexes. Further tables and indexes share"
                   + " them.");
 
-private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
+  private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
 
   /**
    * Parses an instance's configuration.
@@ -125,7 +126,8 @@ private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
         address,
         values.get(REPLICATION_FACTOR),
         values.get(ALLOW_PERIODIC_COMMIT_LOG),
-        values.get(CQL_TABLES), values.get(SLOTS),
+        values.get(CQL_TABLES),
+        values.get(SLOTS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY));
   }

@@ -16,10 +16,19 @@ import org.junit.jupiter.api.Test;
 @Tag("OPS-4")
 class PollerCommandsTest {
   @Test
-  void showsWakeReasonsAndDeferralTimeWithoutTransactionStart() {
-    PollerStatus.Drop drop =
-        new PollerStatus.Drop(
-            "pg", "Music", Instant.EPOCH, "pid 7 psql", "t_1", "AccessShareLock", Optional.empty());
+  void showsOneRowPerHolderAndWakeReasons() {
+    List<String> modes = List.of("AccessShareLock");
+    var export =
+        new PollerStatus.Holder(
+            "pid 6",
+            Optional.of(new PollerStatus.Snapshot(3, "export")),
+            Optional.empty(),
+            modes,
+            List.of("t_1", "t_2"));
+    var dump =
+        new PollerStatus.Holder(
+            "pid 7 pg_dump", Optional.empty(), Optional.empty(), modes, List.of("t_1"));
+    var drop = new PollerStatus.Drop("pg", "Music", Instant.EPOCH, List.of(export, dump));
     PollerStatus status =
         new PollerStatus(
             PollerStatus.State.WORKING,
@@ -41,13 +50,19 @@ class PollerCommandsTest {
         Last check duration:   4 ms
         Next check:            within 10 s
 
-        DEFERRED DROP  INSTANCE  SINCE                 BLOCKED BY  LOCK             OBJECT
-        Music          pg        1970-01-01T00:00:00Z  pid 7 psql  AccessShareLock  t_1
+        DEFERRED DROP  INSTANCE  SINCE                 SNAPSHOT  BLOCKED BY     LOCKS
+        Music          pg        1970-01-01T00:00:00Z         3  export, pid 6  AccessShareLock on 2 objects
+        Music          pg        1970-01-01T00:00:00Z            pid 7 pg_dump  AccessShareLock on 1 object
+
+        To end a snapshot:  Run snapshot:close with its ID.
+        To end a session:   If it is another server's, run poller:status there. Otherwise end it in the database.
 
         TRIGGERED BY                     TIMES
         Scheduled table or index change     11
         Backend instance changed             7""",
         shell.run("poller:status"));
+    shell.assertPrints("poller:status --json", "\"snapshot\":{\"id\":3,\"purpose\":\"export\"}");
+    shell.assertPrints("poller:status --json", "\"session\":\"pid 7 pg_dump\",\"snapshot\":null");
     shell.assertPrints("poller:status --json", "\"wakes\":{\"due\":11,\"instance\":7}");
   }
 }

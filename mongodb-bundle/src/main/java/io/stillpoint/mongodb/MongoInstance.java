@@ -115,7 +115,8 @@ public final class MongoInstance extends RemoteInstance<MongoInstance.Session> {
         (long) settings.maxBatchMegabytes() << 20,
         permits.total(),
         free,
-        settings.slots(), settings.slots());
+        settings.slots(),
+        settings.slots());
   }
 
   private TableSnapshot openSnapshot(String account, String table, Deadline deadline) {

@@ -1,6 +1,5 @@
 package io.stillpoint.mongodb;
 
-import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.secret;
@@ -13,6 +12,7 @@ import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
+import io.stillpoint.support.config.SlotsSetting;
 import java.time.Duration;
 
 /**
@@ -27,7 +27,8 @@ import java.time.Duration;
 public record Settings(
     String instance,
     Address address,
-    int permits, int slots,
+    int permits,
+    int slots,
     int maxBatchMegabytes,
     Duration controlPlaneDelay,
     int concurrency)
@@ -83,7 +84,7 @@ public record Settings(
           .defaultsTo(4)
           .describedAs("The most open snapshots.");
 
-private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
+  private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
 
   /** A transaction must fit in MongoDB's cache. The default fits in the smallest, 256 MiB. */
   private static final Setting<Integer> MAX_BATCH_MEGABYTES =
@@ -109,7 +110,9 @@ private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA);
     return new Settings(
         values.get(InstanceKeys.INSTANCE),
         address,
-        values.get(PERMITS), SlotsSetting.requireWithinPool(values.get(SLOTS), "the uri's maxPoolSize", address.poolSize()),
+        values.get(PERMITS),
+        SlotsSetting.requireWithinPool(
+            values.get(SLOTS), "the uri's maxPoolSize", address.poolSize()),
         values.get(MAX_BATCH_MEGABYTES),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY));

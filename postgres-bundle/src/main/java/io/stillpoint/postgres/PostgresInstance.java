@@ -69,7 +69,8 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
             settings.instance(),
             this::requireSession,
             settings.connections(),
-            permits, settings.slots(),
+            permits,
+            settings.slots(),
             settings.controlPlaneDelay(),
             poller,
             this::abort);

@@ -1,6 +1,5 @@
 package io.stillpoint.postgres;
 
-import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.matching;
 import static io.stillpoint.support.config.SettingTypes.nonEmptyListOf;
@@ -17,6 +16,7 @@ import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
+import io.stillpoint.support.config.SlotsSetting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,8 @@ public record Settings(
     Address address,
     @Nullable Address catalog,
     int connections,
-    int catalogConnections, int slots,
+    int catalogConnections,
+    int slots,
     Duration controlPlaneDelay,
     int concurrency,
     @Nullable Path epochMark)
@@ -124,7 +125,7 @@ public record Settings(
 
   private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, CONNECTIONS);
 
-private static final Setting<String> CATALOG_DATABASE =
+  private static final Setting<String> CATALOG_DATABASE =
       SCHEMA
           .declare("catalogDatabase", text("the name of an existing database"))
           .optional("None")
@@ -199,7 +200,8 @@ private static final Setting<String> CATALOG_DATABASE =
         address,
         parseCatalog(values, address),
         values.get(CONNECTIONS),
-        values.get(CATALOG_CONNECTIONS), SlotsSetting.read(values, SLOTS, CONNECTIONS),
+        values.get(CATALOG_CONNECTIONS),
+        SlotsSetting.read(values, SLOTS, CONNECTIONS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY),
         dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + "-epoch"));
@@ -279,7 +281,8 @@ private static final Setting<String> CATALOG_DATABASE =
         address,
         null,
         CONNECTIONS.defaultValue(),
-        CATALOG_CONNECTIONS.defaultValue(), SlotsSetting.maximum(CONNECTIONS.defaultValue()),
+        CATALOG_CONNECTIONS.defaultValue(),
+        SlotsSetting.maximum(CONNECTIONS.defaultValue()),
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
         InstanceKeys.CONCURRENCY.defaultValue(),
         epochMark);
@@ -292,7 +295,8 @@ private static final Setting<String> CATALOG_DATABASE =
         address,
         newCatalog,
         connections,
-        catalogConnections, slots,
+        catalogConnections,
+        slots,
         controlPlaneDelay,
         concurrency,
         epochMark);
@@ -301,7 +305,15 @@ private static final Setting<String> CATALOG_DATABASE =
   /** Returns a copy with a different control-plane delay. */
   public Settings withControlPlaneDelay(Duration delay) {
     return new Settings(
-        instance, address, catalog, connections, catalogConnections, slots, delay, concurrency, epochMark);
+        instance,
+        address,
+        catalog,
+        connections,
+        catalogConnections,
+        slots,
+        delay,
+        concurrency,
+        epochMark);
   }
 
   /** Autovacuum removes them, and altering a table regularly would keep canceling it. */

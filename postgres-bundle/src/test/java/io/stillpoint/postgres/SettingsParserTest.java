@@ -1,12 +1,12 @@
 package io.stillpoint.postgres;
 
-import io.stillpoint.api.backend.BackendProperties;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.postgres.database.Address.Host;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -142,18 +142,21 @@ class SettingsParserTest {
     assertTrue(with("password", "file:/no/such/file").toString().contains("file:/no/such/file"));
   }
 
-@Test @Tag("SNAP-8")
-void publishesSlotsApartFromPermits() {
-Map<String, ?> properties = with("slots", "1").serviceProperties();
-assertEquals(1, properties.get(BackendProperties.SLOTS));
-assertEquals(5, properties.get(BackendProperties.PERMITS));
-}
+  @Test
+  @Tag("SNAP-8")
+  void publishesSlotsApartFromPermits() {
+    Map<String, ?> properties = with("slots", "1").serviceProperties();
+    assertEquals(1, properties.get(BackendProperties.SLOTS));
+    assertEquals(5, properties.get(BackendProperties.PERMITS));
+  }
 
-@Test @Tag("SNAP-8")
-void refusesMoreSlotsThanHalfOfPool() {
-assertEquals(5, with("slots", "5").slots());
-assertEquals("slots=6: use at most 5 with connections=10, or raise connections."
- + " Long operations may take only half of the connections.",
-assertThrows(IllegalArgumentException.class, () -> with("slots", "6")).getMessage());
-}
+  @Test
+  @Tag("SNAP-8")
+  void refusesMoreSlotsThanHalfOfPool() {
+    assertEquals(5, with("slots", "5").slots());
+    assertEquals(
+        "slots=6: use at most 5 with connections=10, or raise connections."
+            + " Long operations may take only half of the connections.",
+        assertThrows(IllegalArgumentException.class, () -> with("slots", "6")).getMessage());
+  }
 }

@@ -1,6 +1,5 @@
 package io.stillpoint.sqlite;
 
-import io.stillpoint.support.config.SlotsSetting;
 import static io.stillpoint.support.config.SettingTypes.flag;
 import static io.stillpoint.support.config.SettingTypes.integer;
 import static io.stillpoint.support.config.SettingTypes.text;
@@ -10,6 +9,7 @@ import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
+import io.stillpoint.support.config.SlotsSetting;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,12 @@ import org.jspecify.annotations.Nullable;
  * @param slots the maximum number of long operations at once, including open snapshots (LITE-3)
  */
 public record Settings(
-    String instance, @Nullable Path path, Duration controlPlaneDelay, int concurrency, int readers, int slots)
+    String instance,
+    @Nullable Path path,
+    Duration controlPlaneDelay,
+    int concurrency,
+    int readers,
+    int slots)
     implements InstanceSettings {
   /** The keys of {@code etc/io.stillpoint.sqlite-NAME.cfg}. */
   public static final SettingsSchema SCHEMA = new SettingsSchema().include(InstanceKeys.SCHEMA);
@@ -57,7 +62,7 @@ public record Settings(
           .describedAs(
               "The number of read connections. There are half as many permits, at least one.");
 
-private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, READERS);
+  private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, READERS);
 
   /** Begins a name that SQLite or its driver would not take as a file's, such as a URI. */
   private static final Pattern SPECIAL_NAME =
@@ -85,7 +90,8 @@ private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, READE
         memory ? null : resolvePath(path, dataFolder),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY),
-        values.get(READERS), SlotsSetting.read(values, SLOTS, READERS));
+        values.get(READERS),
+        SlotsSetting.read(values, SLOTS, READERS));
   }
 
   private static Path resolvePath(String path, @Nullable Path dataFolder) {
@@ -124,7 +130,8 @@ private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, READE
         path,
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
         InstanceKeys.CONCURRENCY.defaultValue(),
-        READERS.defaultValue(), SlotsSetting.maximum(READERS.defaultValue()));
+        READERS.defaultValue(),
+        SlotsSetting.maximum(READERS.defaultValue()));
   }
 
   @Override
@@ -150,7 +157,7 @@ private static final Setting<Integer> SLOTS = SlotsSetting.declare(SCHEMA, READE
   @Override
   public Map<String, ?> serviceProperties() {
     Map<String, Object> properties = new HashMap<>(InstanceSettings.super.serviceProperties());
-properties.put(SNAPSHOTS_TAKE_SLOTS, true);
+    properties.put(SNAPSHOTS_TAKE_SLOTS, true);
     if (path != null) {
       properties.put(PATH_PROPERTY, path.toAbsolutePath().toString());
     }

@@ -65,7 +65,9 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
     slots = new Permits(settings.instance(), settings.slots(), "slot");
     storage =
         new DelegatingStorage(
-            () -> requireSession().storage(), () -> SqliteStorage.limits(settings.permits(), slots), this::abort);
+            () -> requireSession().storage(),
+            () -> SqliteStorage.limits(settings.permits(), slots),
+            this::abort);
 
     snapshots =
         new SqliteSnapshots(settings.instance(), () -> requireSession().database(), slots, steps);
@@ -160,7 +162,12 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
             this::onFailure);
     try {
       SqliteStorage opened =
-          SqliteStorage.start(settings.instance(), database, settings.permits(), slots, settings.controlPlaneDelay());
+          SqliteStorage.start(
+              settings.instance(),
+              database,
+              settings.permits(),
+              slots,
+              settings.controlPlaneDelay());
       setSession(new Session(database, opened));
       report(InstanceStatus.SERVING, null);
       while (!isClosing() && failure == null) {

@@ -1,10 +1,9 @@
 package io.stillpoint.sqlite;
 
-import io.stillpoint.api.backend.BackendProperties;
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stillpoint.api.backend.BackendProperties;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -94,11 +93,16 @@ assertEquals(1, properties.get(BackendProperties.SLOTS));
 assertEquals(4, properties.get(BackendProperties.PERMITS));
 }
 
-@Test @Tag("SNAP-8")
-void refusesMoreSlotsThanHalfOfPool() {
-assertEquals(4, settings(Map.of("instance", "i", "memory", "true", "slots", "4")).slots());
-assertEquals("slots=5: use at most 4 with readers=8, or raise readers."
- + " Long operations may take only half of the connections.",
-assertThrows(IllegalArgumentException.class, () -> settings(Map.of("instance", "i", "memory", "true", "slots", "5"))).getMessage());
-}
+  @Test
+  @Tag("SNAP-8")
+  void refusesMoreSlotsThanHalfOfPool() {
+    assertEquals(4, settings(Map.of("instance", "i", "memory", "true", "slots", "4")).slots());
+    assertEquals(
+        "slots=5: use at most 4 with readers=8, or raise readers."
+            + " Long operations may take only half of the connections.",
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> settings(Map.of("instance", "i", "memory", "true", "slots", "5")))
+            .getMessage());
+  }
 }

@@ -39,8 +39,9 @@ public final class BackendProperties {
   public static final String PERMITS = "stillpoint.permits";
 
   /**
-   * Integer: the maximum number of restores, imports, swaps to this instance, migrations, verifications, index backfills and
-   * online copies that one server runs at once (SNAP-8). If absent or 0: 4.
+   * Integer: the maximum number of restores, imports, swaps to this instance, migrations,
+   * verifications, index backfills and online copies that one server runs at once (SNAP-8). If
+   * absent or 0: 4.
    */
   public static final String SLOTS = "stillpoint.slots";
 

@@ -9,7 +9,8 @@ package io.stillpoint.api.backend;
  * @param permits the maximum number of open snapshots
  * @param freePermits the number of permits not in use
  * @param slots the value of {@link BackendProperties#SLOTS}
- * @param freeSlots {@code slots} minus the running online copies and, if they take slots on this backend, the open snapshots. The engine counts its own jobs.
+ * @param freeSlots {@code slots} minus the running online copies and, if they take slots on this
+ *     backend, the open snapshots. The engine counts its own jobs.
  */
 public record Limits(
     int maxBatchEntries,

@@ -1,6 +1,7 @@
 package io.stillpoint.api.snapshot;
 
 import io.stillpoint.api.storage.StoredTable;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -14,6 +15,15 @@ public interface TableSnapshot extends AutoCloseable {
 
   /** Returns the database's identifier for the snapshot's instant. */
   SnapshotMarker marker();
+
+  /**
+   * Returns the database session that holds this snapshot's locks, exactly as {@code
+   * DeferredDrop.Holder.session} names it. The server then tells operators which snapshot blocks a
+   * drop. Empty once the snapshot has ended, or if it blocks no drops. Must not block.
+   */
+  default Optional<String> session() {
+    return Optional.empty();
+  }
 
   /** Returns whether {@link #items} is guaranteed to return entries in key order (SNAP-5). */
   boolean keyOrdered();

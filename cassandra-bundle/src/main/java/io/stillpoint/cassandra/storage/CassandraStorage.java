@@ -50,10 +50,12 @@ import org.slf4j.LoggerFactory;
 /** Implements the storage contract for one connection to a keyspace. Thread-safe. */
 public final class CassandraStorage implements StorageEngine, AutoCloseable {
   /** Admits a transaction of 100 items with all their derived entries. */
-private static final int MAX_BATCH_ENTRIES = 6_000;
+  private static final int MAX_BATCH_ENTRIES = 6_000;
 
-/** One row may hold a whole batch as its intent, and Cassandra's stock limit on a write is 16 MiB. */
-private static final long MAX_BATCH_BYTES = 14L << 20;
+  /**
+   * One row may hold a whole batch as its intent, and Cassandra's stock limit on a write is 16 MiB.
+   */
+  private static final long MAX_BATCH_BYTES = 14L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(CassandraStorage.class);
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
@@ -65,7 +67,7 @@ private static final long MAX_BATCH_BYTES = 14L << 20;
 
   private final Database database;
   private final int slots;
-private final Duration dropDelay;
+  private final Duration dropDelay;
   private final DropPoller poller;
   private final Definitions definitions;
   private final CommitProtocol protocol;
@@ -81,13 +83,14 @@ private final Duration dropDelay;
   /** Creates the storage. The caller must close it before the database. */
   public CassandraStorage(
       Database database,
-      int cqlTables, int slots,
+      int cqlTables,
+      int slots,
       int concurrency,
       Duration controlPlaneDelay,
       DropPoller poller) {
     this.database = database;
     this.slots = slots;
-this.poller = poller;
+    this.poller = poller;
     calls = new BlockingCalls(database.threadName() + "-call", concurrency);
     dropDelay =
         controlPlaneDelay.compareTo(SYNCHRONOUS_DROP) < 0 ? Duration.ZERO : controlPlaneDelay;
@@ -335,10 +338,13 @@ this.poller = poller;
 
   @Override
   public Limits limits() {
-    return limits(slots); }
+    return limits(slots);
+  }
 
-/** Returns the limits of an instance, which has no permits because it has no snapshots. */
-public static Limits limits(int slots) { return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, 0, 0, slots, slots); }
+  /** Returns the limits of an instance, which has no permits because it has no snapshots. */
+  public static Limits limits(int slots) {
+    return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, 0, 0, slots, slots);
+  }
 
   @Override
   public Diagnostics diagnostics() {

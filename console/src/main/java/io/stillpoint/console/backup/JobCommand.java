@@ -45,8 +45,10 @@ abstract class JobCommand extends ShellCommand {
     String id = start();
     JobSummary job = follow(id);
     if (job.finished() && job.stage() != Stage.COMPLETED) {
-      throw CommandException.failedWithOutput(
-          output.render(job, failed -> ""), JobDisplay.notCompleted(job));
+      String text = output.render(job, failed -> "");
+      throw job.stage() == Stage.CANCELED
+          ? CommandException.canceled(text, JobDisplay.notCompleted(job))
+          : CommandException.failedWithOutput(text, JobDisplay.notCompleted(job));
     }
     if (job.finished() && !noWait) {
       return render(job);

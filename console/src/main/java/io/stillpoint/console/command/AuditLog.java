@@ -3,6 +3,7 @@ package io.stillpoint.console.command;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
+import io.stillpoint.engine.admin.AdminException;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -27,9 +28,16 @@ public final class AuditLog {
       record(actor, command, arguments, Result.DONE, "");
       return result;
     } catch (RuntimeException | Error e) {
-      record(actor, command, arguments, Result.FAILED, Objects.toString(e.getMessage(), ""));
+      record(actor, command, arguments, resultOf(e), Objects.toString(e.getMessage(), ""));
       throw e;
     }
+  }
+
+  private static Result resultOf(Throwable thrown) {
+    if (thrown instanceof CommandException command) {
+      return command.auditResult();
+    }
+    return thrown instanceof AdminException.Canceled ? Result.CANCELED : Result.FAILED;
   }
 
   /** Records one event of a command. */

@@ -1,5 +1,7 @@
 package io.stillpoint.console.command;
 
+import io.stillpoint.server.audit.AuditEvent;
+
 /**
  * Reports an expected command failure. The shell prints the message unchanged, so it should say
  * what to do next. The exception has no stack trace because it does not indicate a defect.
@@ -15,28 +17,36 @@ public final class CommandException extends RuntimeException {
 
   private final int status;
   private final String output;
+  private final AuditEvent.Result auditResult;
 
-  private CommandException(int status, String output, String message) {
+  private CommandException(
+      int status, String output, String message, AuditEvent.Result auditResult) {
     super(message, null, false, false);
     this.status = status;
     this.output = output;
+    this.auditResult = auditResult;
   }
 
   /** Creates the exception for a command that failed. */
   public static CommandException failed(String message) {
-    return new CommandException(FAILED, "", message);
+    return new CommandException(FAILED, "", message, AuditEvent.Result.FAILED);
   }
 
   /**
    * Creates a failure that also has a result to print, such as a health report with a failed check.
    */
   public static CommandException failedWithOutput(String output, String message) {
-    return new CommandException(FAILED, output, message);
+    return new CommandException(FAILED, output, message, AuditEvent.Result.FAILED);
+  }
+
+  /** Like {@link #failedWithOutput}, for a command whose job an operator canceled. */
+  public static CommandException canceled(String output, String message) {
+    return new CommandException(FAILED, output, message, AuditEvent.Result.CANCELED);
   }
 
   /** Creates the exception for an invalid command line. */
   public static CommandException usageError(String problem) {
-    return new CommandException(USAGE, "", problem);
+    return new CommandException(USAGE, "", problem, AuditEvent.Result.FAILED);
   }
 
   /** Returns the client's exit status. */
@@ -47,5 +57,9 @@ public final class CommandException extends RuntimeException {
   /** Returns the text to print on standard output before the error message; may be empty. */
   public String output() {
     return output;
+  }
+
+  AuditEvent.Result auditResult() {
+    return auditResult;
   }
 }

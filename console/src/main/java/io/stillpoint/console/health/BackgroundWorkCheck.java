@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.Collectors;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.osgi.service.component.annotations.Activate;
@@ -59,9 +60,9 @@ public final class BackgroundWorkCheck implements HealthCheck {
                     drop.instance(),
                     drop.table(),
                     Formats.time(drop.since()),
-                    drop.session().isEmpty()
+                    drop.holders().isEmpty()
                         ? "See the server log."
-                        : "It waits for " + drop.session() + "; see poller:status."));
+                        : "It waits for " + describeHolders(drop) + "; see poller:status."));
       }
     }
     for (PollerStatus.Operation operation : status.operations()) {
@@ -89,5 +90,13 @@ public final class BackgroundWorkCheck implements HealthCheck {
             .formatted(
                 Formats.count(status.operations().size(), "table"),
                 Formats.count(status.backfills().size(), "index backfill")));
+  }
+
+  private static String describeHolders(PollerStatus.Drop drop) {
+    return drop.holders().stream()
+        .map(
+            holder ->
+                holder.snapshot().map(open -> "snapshot " + open.id()).orElse(holder.session()))
+        .collect(Collectors.joining(", "));
   }
 }

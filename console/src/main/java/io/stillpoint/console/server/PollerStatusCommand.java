@@ -10,6 +10,7 @@ import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -57,6 +58,7 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
                 operations(status),
                 backfills(status),
                 drops(status),
+                remedies(status),
                 wakes(status)));
   }
 
@@ -105,21 +107,45 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
             "DEFERRED DROP",
             "INSTANCE",
             "SINCE",
+            "#SNAPSHOT",
             "BLOCKED BY",
             "TRANSACTION START",
-            "LOCK",
-            "OBJECT");
-    for (PollerStatus.Drop row : status.drops()) {
-      table.row(
-          row.table(),
-          row.instance(),
-          Formats.time(row.since()),
-          row.session().isEmpty() ? "unknown (see the log)" : row.session(),
-          row.heldSince().map(Formats::time).orElse(""),
-          row.lockMode(),
-          row.object());
+            "LOCKS");
+    for (PollerStatus.Drop drop : status.drops()) {
+      String since = Formats.time(drop.since());
+      if (drop.holders().isEmpty()) {
+        table.row(drop.table(), drop.instance(), since, "", "unknown (see the log)", "", "");
+      }
+      for (PollerStatus.Holder holder : drop.holders()) {
+        table.row(
+            drop.table(),
+            drop.instance(),
+            since,
+            holder.snapshot().map(snapshot -> Long.toString(snapshot.id())).orElse(""),
+            holder.snapshot().map(snapshot -> snapshot.purpose() + ", ").orElse("")
+                + holder.session(),
+            holder.heldSince().map(Formats::time).orElse(""),
+            String.join(", ", holder.lockModes())
+                + " on "
+                + Formats.count(holder.objects().size(), "object"));
+      }
     }
     return table;
+  }
+
+  private static TextTable remedies(PollerStatus status) {
+    List<PollerStatus.Holder> holders =
+        status.drops().stream().flatMap(drop -> drop.holders().stream()).toList();
+    TextTable remedies = TextTable.fields();
+    if (holders.stream().anyMatch(holder -> holder.snapshot().isPresent())) {
+      remedies.field("To end a snapshot", "Run snapshot:close with its ID.");
+    }
+    if (holders.stream().anyMatch(holder -> holder.snapshot().isEmpty())) {
+      remedies.field(
+          "To end a session",
+          "If it is another server's, run poller:status there. Otherwise end it in the database.");
+    }
+    return remedies;
   }
 
   private static TextTable wakes(PollerStatus status) {

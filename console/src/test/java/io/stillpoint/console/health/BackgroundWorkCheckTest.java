@@ -42,7 +42,14 @@ class BackgroundWorkCheckTest {
 
   @Test
   void namesSessionThatBlocksDrop() {
-    Drop drop = new Drop("pg", "Music", DUE, "pid 7", "t_1", "AccessShareLock", Optional.empty());
+    var holder =
+        new PollerStatus.Holder(
+            "pid 7",
+            Optional.empty(),
+            Optional.empty(),
+            List.of("AccessShareLock"),
+            List.of("t_1"));
+    Drop drop = new Drop("pg", "Music", DUE, List.of(holder));
     assertWarnsAfterMinute(List.of(), List.of(drop), "waits for pid 7");
   }
 

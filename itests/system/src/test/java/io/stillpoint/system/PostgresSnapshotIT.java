@@ -106,14 +106,14 @@ class PostgresSnapshotIT {
         () -> {
           String status = poller.call("status").toString();
           return status.contains("table=" + table.name() + ",")
-              && status.contains("lockMode=AccessShareLock")
+              && status.contains("lockModes=[AccessShareLock]")
               && status.contains("session=pid ");
         });
     canceled.set(true);
     assertThrows(Exception.class, () -> export.get(60, TimeUnit.SECONDS));
     Waits.until(
         "the deferred drop has completed",
-        () -> !poller.call("status").toString().contains("lockMode=AccessShareLock"));
+        () -> !poller.call("status").toString().contains("lockModes=[AccessShareLock]"));
     Waits.until(
         "the table is gone", () -> !client.listTables().tableNames().contains(table.name()));
   }

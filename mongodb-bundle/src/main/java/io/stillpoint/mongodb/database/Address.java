@@ -1,9 +1,9 @@
 package io.stillpoint.mongodb.database;
 
-import com.mongodb.connection.ConnectionPoolSettings;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCredential;
+import com.mongodb.connection.ConnectionPoolSettings;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.tls.TrustedRoots;
 import java.io.IOException;
@@ -57,13 +57,17 @@ public record Address(
   }
 
   /** Returns the most connections that the driver opens to one host. */
-public int poolSize() {
-int size = ConnectionPoolSettings.builder().applyConnectionString(parseOffline(uri)).build().getMaxSize();
-// The driver takes 0 for "no limit".
-return size == 0 ? Integer.MAX_VALUE : size;
-}
+  public int poolSize() {
+    int size =
+        ConnectionPoolSettings.builder()
+            .applyConnectionString(parseOffline(uri))
+            .build()
+            .getMaxSize();
+    // The driver takes 0 for "no limit".
+    return size == 0 ? Integer.MAX_VALUE : size;
+  }
 
-private static ConnectionString parseOffline(String uri) {
+  private static ConnectionString parseOffline(String uri) {
     try {
       // Parsing the SRV form would query DNS, which must not block activation.
       return new ConnectionString(uri, /* dnsClient= */ (name, type) -> List.of());

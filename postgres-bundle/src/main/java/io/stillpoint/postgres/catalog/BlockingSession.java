@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Another session's lock on a relation, which can block a drop or a definition change.
  *
  * @param relation the relation name
- * @param pid the session's process ID, or 0 for a prepared transaction
- * @param application the application name or process type; empty if not visible to this role
+ * @param name the session, as {@link SessionNames} gives it
  * @param mode the lock mode, as in {@code pg_locks}
  * @param since the start of the session's transaction; null if not visible to this role
  * @param yields whether {@link #cancelIndexBuilds} ends the session's work, or it is an autovacuum
@@ -23,12 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     the process type, in which case the lock mode decides.
  */
 record BlockingSession(
-    String relation,
-    int pid,
-    String application,
-    String mode,
-    @Nullable Instant since,
-    boolean yields) {
+    String relation, String name, String mode, @Nullable Instant since, boolean yields) {
   /** Selects other sessions' granted locks on the named relations and their TOAST relations. */
   private static final String LOCKS =
       " FROM pg_locks l JOIN pg_class c ON l.relation IN (c.oid, c.reltoastrelid)"
@@ -56,33 +50,29 @@ record BlockingSession(
 
   /** Converts this lock to the form shown to operators. */
   DeferredDrop.Holder toDiagnostics() {
-    return new DeferredDrop.Holder(
-        pid == 0 ? "a prepared transaction" : "pid " + pid + " " + application,
-        relation,
-        mode,
-        Optional.ofNullable(since));
+    return new DeferredDrop.Holder(name, relation, mode, Optional.ofNullable(since));
   }
 
   /** Returns other sessions' locks on the relations, in any mode. */
   static List<BlockingSession> find(Session session, List<String> relations) throws SQLException {
     String sql =
-        "SELECT DISTINCT c.relname, coalesce(l.pid, 0), coalesce(nullif(a.application_name,"
-            + " ''), nullif(a.backend_type, 'client backend'), ''), l.mode, a.xact_start, "
+        "SELECT DISTINCT c.relname, "
+            + SessionNames.LOCK_HOLDER
+            + ", l.mode, a.xact_start, "
             + YIELDS
             + LOCKS
-            + " ORDER BY 1, 2, 4";
+            + " ORDER BY 1, 2, 3";
     return session.list(sql, BlockingSession::read, session.textArray(relations));
   }
 
   private static BlockingSession read(ResultSet row) throws SQLException {
-    OffsetDateTime since = row.getObject(5, OffsetDateTime.class);
+    OffsetDateTime since = row.getObject(4, OffsetDateTime.class);
     return new BlockingSession(
         row.getString(1),
-        row.getInt(2),
+        row.getString(2),
         row.getString(3),
-        row.getString(4),
         since == null ? null : since.toInstant(),
-        row.getBoolean(6));
+        row.getBoolean(5));
   }
 
   /** Cancels builds of the relations' segment indexes, which a later scan starts again. */

@@ -9,6 +9,7 @@ import io.stillpoint.postgres.storage.SpaceQuery;
 import io.stillpoint.support.drop.WakeReason;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A table snapshot that reads all its spaces in one {@link SnapshotTransaction}. */
@@ -17,6 +18,7 @@ final class PostgresSnapshot extends PagedSnapshot {
   private final Database database;
   private final StepListener listener;
   private final StoredTable table;
+  private final String session;
   private final int pageEntries;
 
   PostgresSnapshot(
@@ -25,13 +27,21 @@ final class PostgresSnapshot extends PagedSnapshot {
       StepListener listener,
       StoredTable table,
       boolean keyOrdered,
-      SnapshotMarker marker) {
+      SnapshotMarker marker,
+      String session) {
     super(table, keyOrdered, marker);
     this.transaction = transaction;
     this.database = database;
     this.listener = listener;
     this.table = table;
+    this.session = session;
     pageEntries = listener.pageEntries();
+  }
+
+  @Override
+  public Optional<String> session() {
+    // Once the transaction has ended, its connection may serve another snapshot.
+    return endReason() == null ? Optional.of(session) : Optional.empty();
   }
 
   /**

@@ -12,6 +12,7 @@ import io.stillpoint.api.storage.TableState;
 import io.stillpoint.postgres.catalog.Databases;
 import io.stillpoint.postgres.catalog.DefinitionLock;
 import io.stillpoint.postgres.catalog.PinnedTable;
+import io.stillpoint.postgres.catalog.SessionNames;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.PinnedConnection;
 import io.stillpoint.postgres.database.Session;
@@ -163,6 +164,7 @@ public final class PostgresSnapshots implements SnapshotEngine {
         listener,
         table.withSpaces(spaces),
         keyOrdered,
-        new SnapshotMarker(MARKER_KIND, pinned.marker()));
+        new SnapshotMarker(MARKER_KIND, pinned.marker()),
+        SessionNames.of(session));
   }
 }

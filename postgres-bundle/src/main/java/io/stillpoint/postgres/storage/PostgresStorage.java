@@ -68,7 +68,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
 
   private final Supplier<Databases> current;
   private final Permits permits;
-private final int slots;
+  private final int slots;
   private final Duration controlPlaneDelay;
   private final DropPoller poller;
   private final Runnable onAbort;
@@ -94,13 +94,14 @@ private final int slots;
       String instance,
       Supplier<Databases> current,
       int connections,
-      Permits permits, int slots,
+      Permits permits,
+      int slots,
       Duration controlPlaneDelay,
       DropPoller poller,
       Runnable onAbort) {
     this.current = current;
     this.permits = permits;
-this.slots = slots;
+    this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
     this.poller = poller;
     this.onAbort = onAbort;
@@ -262,12 +263,7 @@ this.slots = slots;
   @Override
   public Limits limits() {
     int free = permits.free();
-    return new Limits(
-        MAX_BATCH_ENTRIES,
-        MAX_BATCH_BYTES,
-        permits.total(),
-        free,
-        slots, slots);
+    return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, permits.total(), free, slots, slots);
   }
 
   @Override

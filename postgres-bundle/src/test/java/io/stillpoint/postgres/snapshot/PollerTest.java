@@ -319,7 +319,7 @@ class PollerTest {
           List.of("RowExclusiveLock", "AccessShareLock"),
           state.deferred().get(0).holders().stream().map(h -> h.mode()).toList());
       assertEquals(
-          "pid " + drops.pid(reader) + " the reader",
+          "pid " + drops.pid(reader) + " the reader from 127.0.0.1",
           state.deferred().get(0).holders().get(1).session());
       assertTrue(
           state.deferred().get(0).holders().stream()

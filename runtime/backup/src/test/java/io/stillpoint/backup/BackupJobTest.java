@@ -1,6 +1,5 @@
 package io.stillpoint.backup;
 
-import io.stillpoint.api.backend.BackendProperties;
 import static io.stillpoint.backup.BackupServer.TABLE;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.monitor.BackupMonitor;
@@ -158,9 +158,9 @@ class BackupJobTest extends BackupFixture {
   @Tag("SNAP-8")
   @Tag("BKP-7")
   void limitsRestoresAndRemovesCanceledTable() {
-Map<String, Object> properties = TestEngine.properties("local");
-properties.put(BackendProperties.SLOTS, 2);
-server.engine.backends.services().updateStorage(backend.storage(), properties);
+    Map<String, Object> properties = TestEngine.properties("local");
+    properties.put(BackendProperties.SLOTS, 2);
+    server.engine.backends.services().updateStorage(backend.storage(), properties);
     String id = server.backUp();
     pauseAt(BackupStep.BATCH_LOADED);
     String first = server.backups.restore(id, "First", null);

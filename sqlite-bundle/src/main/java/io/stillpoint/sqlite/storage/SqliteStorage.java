@@ -64,7 +64,7 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   private final Database database;
   private final Catalog catalog;
   private final int permits;
-private final Permits slots;
+  private final Permits slots;
   private final ItemCache cache = new ItemCache(CACHE_BYTES);
   private final CachedReads reads;
   private final RangeReads ranges;
@@ -77,13 +77,14 @@ private final Permits slots;
       String instance,
       Database database,
       Catalog catalog,
-      int permits, Permits slots,
+      int permits,
+      Permits slots,
       Duration controlPlaneDelay) {
     this.instance = instance;
     this.database = database;
     this.catalog = catalog;
     this.permits = permits;
-this.slots = slots;
+    this.slots = slots;
     this.controlPlaneDelay = controlPlaneDelay;
     PointReads points = new PointReads(catalog);
     reads = new CachedReads(database, catalog, cache, points);
@@ -262,8 +263,9 @@ this.slots = slots;
   public static Limits limits(int permits, Permits slots) {
     int free = slots.free();
     // A snapshot or copy takes one of each. The slots run out first, since there are never more.
-int freePermits = permits - (slots.total() - free);
-return new Limits(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, permits, freePermits, slots.total(), free);
+    int freePermits = permits - (slots.total() - free);
+    return new Limits(
+        MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, permits, freePermits, slots.total(), free);
   }
 
   @Override

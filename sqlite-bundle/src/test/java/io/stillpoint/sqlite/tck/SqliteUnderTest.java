@@ -72,7 +72,8 @@ final class SqliteUnderTest implements BackendUnderTest {
                 defaults.path(),
                 delay,
                 defaults.concurrency(),
-                defaults.readers(), defaults.slots())));
+                defaults.readers(),
+                defaults.slots())));
   }
 
   private Settings settings() {

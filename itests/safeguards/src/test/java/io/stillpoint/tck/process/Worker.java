@@ -97,7 +97,9 @@ final class Worker {
                 null,
                 // Small pools, so that 16 workers and a server fit PostgreSQL's default connection
                 // limit.
-                4, 4, 2,
+                4,
+                4,
+                2,
                 Duration.ZERO,
                 64,
                 Path.of(arguments[1])),

@@ -19,12 +19,12 @@ public interface InstanceSettings {
   String PURGES_DELETED_ENTRIES = "stillpoint.purgesDeletedEntries";
 
   /**
- * An optional Boolean service property: an open snapshot takes a slot as well as a permit (LITE-3).
- * The backend must then count its open snapshots in {@code Limits.freeSlots}.
- */
-String SNAPSHOTS_TAKE_SLOTS = "stillpoint.snapshotsTakeSlots";
+   * An optional Boolean service property: an open snapshot takes a slot as well as a permit
+   * (LITE-3). The backend must then count its open snapshots in {@code Limits.freeSlots}.
+   */
+  String SNAPSHOTS_TAKE_SLOTS = "stillpoint.snapshotsTakeSlots";
 
-/** Returns the instance name. */
+  /** Returns the instance name. */
   String instance();
 
   /** Returns the minimum duration of a table state transition (DROP-10). */
@@ -36,8 +36,8 @@ String SNAPSHOTS_TAKE_SLOTS = "stillpoint.snapshotsTakeSlots";
   /** Returns the maximum number of open snapshots (SNAP-8). */
   int permits();
 
-/** Returns the maximum number of long operations at once; see {@link SlotsSetting}. */
-int slots();
+  /** Returns the maximum number of long operations at once; see {@link SlotsSetting}. */
+  int slots();
 
   /** Describes where the data is stored, for messages. Must not contain secrets. */
   String location();
@@ -62,7 +62,8 @@ int slots();
         concurrency(),
         BackendProperties.PERMITS,
         permits(),
-        BackendProperties.SLOTS, slots(),
+        BackendProperties.SLOTS,
+        slots(),
         BackendProperties.DURABLE,
         durable(),
         PURGES_DELETED_ENTRIES,

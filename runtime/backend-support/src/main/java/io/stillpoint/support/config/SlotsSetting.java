@@ -20,7 +20,8 @@ public final class SlotsSetting {
   }
 
   /**
-   * Declares the key for a backend that sizes its pool with another one. Read it with {@link #read}.
+   * Declares the key for a backend that sizes its pool with another one. Read it with {@link
+   * #read}.
    */
   public static Setting<Integer> declare(SettingsSchema schema, Setting<Integer> pool) {
     return schema

@@ -114,7 +114,7 @@ public final class BackupAdmin implements Backups {
     Consumer<Work> report =
         work -> {
           if (job.isCanceled()) {
-            throw new AdminException("The verification was canceled.");
+            throw new AdminException.Canceled("The verification was canceled.");
           }
           job.report(work, 0);
           progress.accept(

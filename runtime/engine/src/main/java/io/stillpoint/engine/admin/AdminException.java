@@ -7,7 +7,7 @@ import java.util.Objects;
  * operator, so it names the table or instance and says what to do next. The exception has no stack
  * trace because it does not indicate a defect.
  */
-public final class AdminException extends RuntimeException {
+public sealed class AdminException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public AdminException(String message) {
@@ -22,5 +22,14 @@ public final class AdminException extends RuntimeException {
             + "' does not exist in account "
             + account
             + ". Run table:list to see all tables.");
+  }
+
+  /** Reports that an operation ended early because an operator canceled it. */
+  public static final class Canceled extends AdminException {
+    private static final long serialVersionUID = 1L;
+
+    public Canceled(String message) {
+      super(message);
+    }
   }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param wakes the number of wake-ups by reason
  * @param operations table creations and deletions in progress
  * @param backfills the unfinished index backfills of all servers
- * @param drops deferred drops, with one element for each lock that blocks one
+ * @param drops the deferred drops of all instances
  * @param problem the reason why the operations could not be listed, or empty
  */
 public record PollerStatus(
@@ -60,24 +60,36 @@ public record PollerStatus(
       String problem) {}
 
   /**
-   * A deferred drop and a database session that blocks it. The session, object and lock mode are
-   * empty if the cause is not a lock; the log then gives the cause.
+   * A deferred drop.
    *
    * @param table the table name, or its ID if the backend no longer has its definition
    * @param since the time at which the drop became due
-   * @param session the blocking session, as the database identifies it
-   * @param object the locked database object
-   * @param lockMode the database's name for the lock mode
-   * @param heldSince the start of the blocking transaction, if the database reveals it
+   * @param holders empty if the cause is not a lock; the log then gives the cause
    */
-  public record Drop(
-      String instance,
-      String table,
-      Instant since,
+  public record Drop(String instance, String table, Instant since, List<Holder> holders) {}
+
+  /**
+   * A database session that blocks a drop, with all its locks on the table.
+   *
+   * @param session the session, as the database identifies it
+   * @param snapshot empty for a session of another server or program
+   * @param heldSince the start of the blocking transaction, if the database reveals it
+   * @param lockModes the database's names for the lock modes
+   * @param objects the locked database objects
+   */
+  public record Holder(
       String session,
-      String object,
-      String lockMode,
-      Optional<Instant> heldSince) {}
+      Optional<Snapshot> snapshot,
+      Optional<Instant> heldSince,
+      List<String> lockModes,
+      List<String> objects) {}
+
+  /**
+   * An open snapshot of this server.
+   *
+   * @param id what {@link Snapshots#close} takes
+   */
+  public record Snapshot(long id, String purpose) {}
 
   /**
    * An index backfill in progress.

@@ -16,7 +16,7 @@ public interface Snapshots {
   List<SnapshotCapacity> capacities();
 
   /**
-   * Closes a snapshot, which makes the operation that reads it fail.
+   * Closes a snapshot, which cancels the operation that reads it.
    *
    * @throws AdminException if no open snapshot has this ID
    */

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.backend;
 
-import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.backend.Limits;
+import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.time.Scheduler;
@@ -58,8 +58,11 @@ public final class JobBudget {
   public enum Category {
     /** A swap, a migration or a backfill, which takes only a slot. */
     TRANSFER(null),
-    /** An online copy, or a snapshot that is being opened. Takes only a slot, which the backend counts as well. */
-LONG_READ(null),
+    /**
+     * An online copy, or a snapshot that is being opened. Takes only a slot, which the backend
+     * counts as well.
+     */
+    LONG_READ(null),
     /** Takes only a heap share. The permit of its snapshot protects the database. */
     BACKUP("backup or export"),
     /** Takes a heap share and a slot. */
@@ -218,21 +221,22 @@ LONG_READ(null),
     }
 
     /**
- * Like {@link #tryAcquire}, for work that does not wait for its turn.
- *
- * @throws LimitExceededException if no slot is free, naming the holders
- */
-public void acquireNow(String wanted) {
-if (!tryAcquire(wanted)) {
-List<String> ahead = new ArrayList<>(holders(wanted));
-releaseSlot();
-waiters(wanted).forEach(waiter -> ahead.add(waiter + " (waiting)"));
-throw new LimitExceededException("Instance '%s' has no free slot. Its slots are taken by: %s. Wait for one to finish, or cancel one (see job:list)."
-.formatted(wanted, String.join(", ", ahead)));
-}
-}
+     * Like {@link #tryAcquire}, for work that does not wait for its turn.
+     *
+     * @throws LimitExceededException if no slot is free, naming the holders
+     */
+    public void acquireNow(String wanted) {
+      if (!tryAcquire(wanted)) {
+        List<String> ahead = new ArrayList<>(holders(wanted));
+        releaseSlot();
+        waiters(wanted).forEach(waiter -> ahead.add(waiter + " (waiting)"));
+        throw new LimitExceededException(
+            "Instance '%s' has no free slot. Its slots are taken by: %s. Wait for one to finish, or cancel one (see job:list)."
+                .formatted(wanted, String.join(", ", ahead)));
+      }
+    }
 
-/** Takes or keeps the heap share of a {@link Category#BACKUP}, which needs no instance. */
+    /** Takes or keeps the heap share of a {@link Category#BACKUP}, which needs no instance. */
     public boolean tryAcquireHeapShare() {
       return tryAcquireHeapShare(NO_INSTANCE);
     }

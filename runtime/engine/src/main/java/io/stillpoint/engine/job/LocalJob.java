@@ -125,7 +125,8 @@ public final class LocalJob {
     return cancelAdvice;
   }
 
-  synchronized void cancel() {
+  /** Records an operator's request to stop, so that an early end counts as canceled. */
+  public synchronized void cancel() {
     cancelRequested = true;
   }
 

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.snapshot;
 
+import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.api.storage.EntryHeader;
 import io.stillpoint.engine.backend.Throttle;
@@ -65,9 +66,9 @@ public final class ItemExport {
   /**
    * Runs the export and returns the number of bytes written.
    *
-   * @throws CancellationException if the progress callback returns false or the thread is
-   *     interrupted
-   * @throws io.stillpoint.api.error.StorageException if the snapshot ends early
+   * @throws CancellationException if an operator closes the snapshot, the progress callback returns
+   *     false or the thread is interrupted
+   * @throws StorageException if the snapshot ends early
    */
   public long run() throws IOException {
     if (file == null) {
@@ -101,7 +102,7 @@ public final class ItemExport {
 
   private void write(OutputStream out) throws IOException {
     lastReportNanos = System.nanoTime();
-    for (Entry entry = snapshot.next(); entry != null; entry = snapshot.next()) {
+    for (Entry entry = next(); entry != null; entry = next()) {
       // Throws if the entry is not an item or has a newer format.
       EntryHeader.read(entry.value());
       ByteBuffer json = ItemEntry.json(entry.value());
@@ -111,6 +112,14 @@ public final class ItemExport {
       bytes += LINE_PREFIX.length + json.remaining() + LINE_SUFFIX.length;
       keepRate();
       reportProgress();
+    }
+  }
+
+  private @Nullable Entry next() {
+    try {
+      return snapshot.next();
+    } catch (StorageException e) {
+      throw snapshot.isCanceled() ? new CancellationException() : e;
     }
   }
 

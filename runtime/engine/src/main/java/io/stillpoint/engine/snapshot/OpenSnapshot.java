@@ -5,6 +5,7 @@ import io.stillpoint.api.snapshot.EntryCursor;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Entry;
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableSnapshots;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public final class OpenSnapshot implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private @Nullable SampledItems sample;
   private volatile long items;
+  private volatile boolean canceled;
   private volatile @Nullable String expiryReason;
 
   /**
@@ -117,6 +119,25 @@ public final class OpenSnapshot implements AutoCloseable {
 
   public String marker() {
     return snapshot.marker().kind() + " " + snapshot.marker().text();
+  }
+
+  /** Returns whether this is the snapshot that a backend reports as a lock holder on a table. */
+  public boolean holdsLockAs(String session, TableId table) {
+    return snapshot.table().id().equals(table)
+        && snapshot.session().filter(session::equals).isPresent();
+  }
+
+  /**
+   * Returns whether an operator closed the snapshot. Its reader then ends as canceled, not failed.
+   */
+  public boolean isCanceled() {
+    return canceled;
+  }
+
+  /** Expires the snapshot at an operator's request. */
+  void cancel() {
+    canceled = true;
+    expire("it was closed by snapshot:close");
   }
 
   /** Closes the snapshot, so that the next read fails with the given reason. */

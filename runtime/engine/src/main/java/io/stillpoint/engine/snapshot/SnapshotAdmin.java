@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.backend.Limits;
 import io.stillpoint.api.backend.OnlineCopy;
-import io.stillpoint.api.error.LimitExceededException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.UnsupportedException;
@@ -133,7 +132,7 @@ public final class SnapshotAdmin implements Snapshots {
 
   @Override
   public void close(long id) {
-    if (!source.expire(id, "it was closed by snapshot:close")) {
+    if (!source.cancel(id)) {
       throw new AdminException(
           "No snapshot " + id + " is open. Run snapshot:list to see the open snapshots.");
     }
@@ -158,12 +157,13 @@ public final class SnapshotAdmin implements Snapshots {
           return !job.isCanceled() && progress.test(sofar);
         };
     ExportSummary result =
-        partialFiles.whileWriting(request.file(), () -> runExport(request, goesOn));
+        partialFiles.whileWriting(request.file(), () -> runExport(request, goesOn, job));
     job.report(new Work(result.items(), 0), result.bytes());
     return result;
   }
 
-  private ExportSummary runExport(ExportRequest request, Predicate<ExportSummary> progress) {
+  private ExportSummary runExport(
+      ExportRequest request, Predicate<ExportSummary> progress, LocalJob job) {
     String table = request.table();
     Path file = request.file();
     exporting.readLock().lock();
@@ -180,7 +180,11 @@ public final class SnapshotAdmin implements Snapshots {
     } catch (TableNotFoundException e) {
       throw AdminException.tableNotFound(request.account(), table);
     } catch (CancellationException e) {
-      throw new AdminException("The export was canceled and its partial file was deleted.");
+      job.cancel();
+      throw new AdminException.Canceled(
+          file == null
+              ? "The export was canceled."
+              : "The export was canceled and its partial file was deleted.");
     } catch (MissingServiceException | UnsupportedException e) {
       throw new AdminException(
           e.getMessage() + " Add --logical to export a copy that is not of one instant.");

@@ -1,7 +1,5 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.engine.backend.JobBudget.Category;
-import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TableNotFoundException;
 import io.stillpoint.api.error.TransientException;
@@ -11,6 +9,8 @@ import io.stillpoint.api.snapshot.TableSnapshot;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
+import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.MissingServiceException;
 import io.stillpoint.engine.backend.SnapshotDirectory;
@@ -97,11 +97,11 @@ public final class SnapshotSource {
     return List.copyOf(open.values());
   }
 
-  /** Ends a snapshot, whose reader learns the reason. Returns false if it is not open. */
-  public boolean expire(long id, String reason) {
+  /** Ends a snapshot at an operator's request. Returns false if it is not open. */
+  public boolean cancel(long id) {
     Listed listed = open.get(id);
     if (listed != null) {
-      listed.snapshot().expire(reason);
+      listed.snapshot().cancel();
     }
     return listed != null;
   }
@@ -122,8 +122,7 @@ public final class SnapshotSource {
       String instance = copy.instance();
       SnapshotEngine engine = directory.snapshots(instance);
       SampledItems sample = new SampledItems(backends, instance, copy.stored());
-      TableSnapshot opened =
-          openWithinSlots(engine, instance, account, table);
+      TableSnapshot opened = openWithinSlots(engine, instance, account, table);
       if (isServing(TableSnapshots.definition(opened.table()).swap())) {
         return track(engine, opened, instance, purpose, anyOrder).checking(sample);
       }
@@ -133,21 +132,28 @@ public final class SnapshotSource {
   }
 
   /**
- * Opens a snapshot, unless it needs a slot and none is free (LITE-3). The backend cannot tell,
- * because only the engine counts jobs. The claim lasts until the backend counts the snapshot.
- */
-private TableSnapshot openWithinSlots(SnapshotEngine engine, String instance, String account, String table) {
-try (JobBudget.Claim claim = backends.budget().claim(Category.LONG_READ, () -> "snapshot of " + table)) {
-if (snapshotsTakeSlots(instance)) { claim.acquireNow(instance); }
-return engine.openTableSnapshot(account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
-}
-}
+   * Opens a snapshot, unless it needs a slot and none is free (LITE-3). The backend cannot tell,
+   * because only the engine counts jobs. The claim lasts until the backend counts the snapshot.
+   */
+  private TableSnapshot openWithinSlots(
+      SnapshotEngine engine, String instance, String account, String table) {
+    try (JobBudget.Claim claim =
+        backends.budget().claim(Category.LONG_READ, () -> "snapshot of " + table)) {
+      if (snapshotsTakeSlots(instance)) {
+        claim.acquireNow(instance);
+      }
+      return engine.openTableSnapshot(
+          account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
+    }
+  }
 
-private boolean snapshotsTakeSlots(String instance) {
-try (Lease<StorageEngine> lease = backends.lease(instance)) { return lease.properties().snapshotsTakeSlots(); }
-}
+  private boolean snapshotsTakeSlots(String instance) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      return lease.properties().snapshotsTakeSlots();
+    }
+  }
 
-/**
+  /**
    * Opens a snapshot of a table, or returns empty if its backend has no snapshots. The caller
    * closes the result.
    *

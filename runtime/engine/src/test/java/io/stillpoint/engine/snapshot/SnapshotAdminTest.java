@@ -1,9 +1,8 @@
 package io.stillpoint.engine.snapshot;
 
-import io.stillpoint.support.config.InstanceSettings;
-import io.stillpoint.engine.backend.JobBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +26,7 @@ import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.SnapshotSummary;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -44,6 +44,7 @@ import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.format.table.Throughput;
+import io.stillpoint.support.config.InstanceSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -286,7 +287,7 @@ class SnapshotAdminTest {
     assertTrue(full.getMessage().contains("the only slot is taken: 1 snapshot"), full.getMessage());
     snapshots.close(shown.id());
     assertEquals(
-        "Table Numbers was not exported: it was closed by snapshot:close",
+        "The export was canceled and its partial file was deleted.",
         awaitFailure(export).getMessage());
     assertEquals(List.of(), files());
     assertEquals(List.of(), snapshots.list());
@@ -484,20 +485,36 @@ class SnapshotAdminTest {
         () -> snapshots.copy("other", folder.resolve("b.db"), progress -> {}));
   }
 
-@Test @Tag("LITE-3")
-void refusesSnapshotWhileJobHoldsOnlySlot() throws Exception {
-table("Numbers", 3);
-Map<String, Object> properties = new HashMap<>(PROPERTIES);
-properties.put(BackendProperties.SLOTS, 1);
-properties.put(InstanceSettings.SNAPSHOTS_TAKE_SLOTS, true);
-backends.services().updateStorage(backend.storage(), properties);
-ExportRequest request = ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a"));
-try (JobBudget.Claim swap = backends.budget().claim(JobBudget.Category.TRANSFER, () -> "swap of Music")) {
-swap.acquireNow("local");
-String refusal = assertThrows(AdminException.class, () -> snapshots.export(request, progress -> true)).getMessage();
-assertTrue(refusal.contains("Its slots are taken by: swap of Music."), refusal);
-}
-assertEquals(3, snapshots.export(request, progress -> true).items());
-assertEquals(List.of(), backends.budget().holders("local"));
-}
+  @Test
+  @Tag("LITE-3")
+  void refusesSnapshotWhileJobHoldsOnlySlot() throws Exception {
+    table("Numbers", 3);
+    Map<String, Object> properties = new HashMap<>(PROPERTIES);
+    properties.put(BackendProperties.SLOTS, 1);
+    properties.put(InstanceSettings.SNAPSHOTS_TAKE_SLOTS, true);
+    backends.services().updateStorage(backend.storage(), properties);
+    ExportRequest request = ExportRequest.of(ACCOUNT, "Numbers", folder.resolve("a"));
+    try (JobBudget.Claim swap =
+        backends.budget().claim(JobBudget.Category.TRANSFER, () -> "swap of Music")) {
+      swap.acquireNow("local");
+      String refusal =
+          assertThrows(AdminException.class, () -> snapshots.export(request, progress -> true))
+              .getMessage();
+      assertTrue(refusal.contains("Its slots are taken by: swap of Music."), refusal);
+    }
+    assertEquals(3, snapshots.export(request, progress -> true).items());
+    assertEquals(List.of(), backends.budget().holders("local"));
+  }
+
+  /** Covers a multi-page snapshot and one that the backend has already buffered completely. */
+  @ParameterizedTest
+  @ValueSource(ints = {3000, 900})
+  @Tag("OPS-1")
+  void listsExportAsCanceledAfterItsSnapshotIsClosed(int items) throws Exception {
+    table("Numbers", items);
+    Future<ExportSummary> export = startSlowExport();
+    snapshots.close(awaitListed().id());
+    assertInstanceOf(AdminException.Canceled.class, awaitFailure(export));
+    assertEquals(Stage.CANCELED, new JobAdmin(jobs).list().get(0).stage());
+  }
 }

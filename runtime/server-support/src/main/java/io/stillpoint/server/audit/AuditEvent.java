@@ -30,6 +30,8 @@ public final class AuditEvent {
     STARTED,
     DONE,
     FAILED,
+    /** An operator canceled the command's work while it ran. */
+    CANCELED,
     /** The server cannot tell whether the action took effect. */
     UNKNOWN,
     /** The actor was not authenticated or not authorized. */

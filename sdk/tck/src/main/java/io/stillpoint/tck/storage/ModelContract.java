@@ -120,9 +120,10 @@ public abstract class ModelContract extends ContractTest {
           permits,
           storage().limits().permits());
     }
-if (properties.get(BackendProperties.SLOTS) instanceof Integer slots) {
-requireEqual("VEND-4/declared", "limits() has the declared slots", slots, storage().limits().slots());
-}
+    if (properties.get(BackendProperties.SLOTS) instanceof Integer slots) {
+      requireEqual(
+          "VEND-4/declared", "limits() has the declared slots", slots, storage().limits().slots());
+    }
   }
 
   private StorageEngine anyStorage() {

@@ -14,6 +14,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableSnapshots;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,11 @@ public final class GuardedSnapshots implements SnapshotEngine {
     @Override
     public SnapshotMarker marker() {
       return snapshot.marker();
+    }
+
+    @Override
+    public Optional<String> session() {
+      return guarded("session", snapshot::session);
     }
 
     @Override

@@ -9,8 +9,10 @@ import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -21,12 +23,14 @@ final class DeferredDropReport {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredDropReport.class);
 
   private final BackendDirectory backends;
+  private final SnapshotSource snapshots;
 
-  DeferredDropReport(BackendDirectory backends) {
+  DeferredDropReport(BackendDirectory backends, SnapshotSource snapshots) {
     this.backends = backends;
+    this.snapshots = snapshots;
   }
 
-  /** Returns one row per drop and blocking session. Skips unavailable instances. */
+  /** Returns each drop with the sessions that block it. Skips unavailable instances. */
   List<PollerStatus.Drop> collect(Deadline deadline) {
     List<PollerStatus.Drop> drops = new ArrayList<>();
     for (InstanceState instance : backends.instances()) {
@@ -35,7 +39,10 @@ final class DeferredDropReport {
       }
       try (Lease<StorageEngine> lease = backends.lease(instance.name())) {
         for (DeferredDrop drop : lease.service().diagnostics().deferredDrops()) {
-          drops.addAll(rows(instance.name(), tableName(lease.service(), drop, deadline), drop));
+          String table = tableName(lease.service(), drop, deadline);
+          drops.add(
+              new PollerStatus.Drop(
+                  instance.name(), table, drop.since(), holders(instance.name(), drop)));
         }
       } catch (ServiceException | StorageException e) {
         LOG.debug("Cannot list the deferred drops of instance '{}'", instance.name(), e);
@@ -62,22 +69,35 @@ final class DeferredDropReport {
         .orElse(drop.table().toString());
   }
 
-  private static List<PollerStatus.Drop> rows(String instance, String table, DeferredDrop drop) {
-    if (drop.holders().isEmpty()) {
-      return List.of(
-          new PollerStatus.Drop(instance, table, drop.since(), "", "", "", Optional.empty()));
-    }
+  /**
+   * Merges the locks of each session. This server's snapshots come first, in the order of their
+   * IDs.
+   */
+  private List<PollerStatus.Holder> holders(String instance, DeferredDrop drop) {
     return drop.holders().stream()
-        .map(
-            holder ->
-                new PollerStatus.Drop(
-                    instance,
-                    table,
-                    drop.since(),
-                    holder.session(),
-                    holder.data(),
-                    holder.mode(),
-                    holder.since()))
+        .map(DeferredDrop.Holder::session)
+        .distinct()
+        .map(session -> holder(instance, drop, session))
+        .sorted(
+            Comparator.comparingLong(
+                holder -> holder.snapshot().map(PollerStatus.Snapshot::id).orElse(Long.MAX_VALUE)))
         .toList();
+  }
+
+  private PollerStatus.Holder holder(String instance, DeferredDrop drop, String session) {
+    List<DeferredDrop.Holder> locks =
+        drop.holders().stream().filter(lock -> lock.session().equals(session)).toList();
+    Optional<PollerStatus.Snapshot> snapshot =
+        snapshots.list().stream()
+            .filter(open -> open.instance().equals(instance))
+            .filter(open -> open.snapshot().holdsLockAs(session, drop.table()))
+            .map(open -> new PollerStatus.Snapshot(open.id(), open.purpose()))
+            .findFirst();
+    return new PollerStatus.Holder(
+        session,
+        snapshot,
+        locks.get(0).since(),
+        locks.stream().map(DeferredDrop.Holder::mode).distinct().toList(),
+        locks.stream().map(DeferredDrop.Holder::data).distinct().toList());
   }
 }

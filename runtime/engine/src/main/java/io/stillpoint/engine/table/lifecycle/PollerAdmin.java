@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.Poller;
 import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.error.ServiceException;
@@ -29,9 +30,12 @@ public final class PollerAdmin implements Poller {
   private final DeferredDropReport drops;
 
   @Activate
-  public PollerAdmin(@Reference ControlPlane control, @Reference BackendDirectory backends) {
+  public PollerAdmin(
+      @Reference ControlPlane control,
+      @Reference BackendDirectory backends,
+      @Reference SnapshotSource snapshots) {
     this.control = control;
-    drops = new DeferredDropReport(backends);
+    drops = new DeferredDropReport(backends, snapshots);
   }
 
   @Override

@@ -225,7 +225,7 @@ class SlowTableOperationsTest {
   @Test
   void reportsTableThatCannotBecomeActive() {
     try (ApiServer server = server()) {
-      PollerAdmin poller = new PollerAdmin(server.engine.control, server.engine.backends);
+      PollerAdmin poller = server.engine.poller();
       AtomicInteger changes = new AtomicInteger();
       beforeChange =
           deadline -> {

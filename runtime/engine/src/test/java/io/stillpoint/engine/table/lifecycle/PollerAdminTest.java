@@ -23,7 +23,7 @@ class PollerAdminTest {
   void reportsPendingDeletionWithDueTime() {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      PollerAdmin poller = new PollerAdmin(engine.control, engine.backends);
+      PollerAdmin poller = engine.poller();
       engine.create(CREATE);
       engine.awaitStatus("Music", "ACTIVE");
       assertEquals(List.of(), poller.status().operations());
@@ -60,7 +60,7 @@ class PollerAdminTest {
   @Test
   void reportsUnavailableHomeInstance() {
     try (TestEngine engine = new TestEngine(step -> {})) {
-      PollerStatus status = new PollerAdmin(engine.control, engine.backends).status();
+      PollerStatus status = engine.poller().status();
       assertTrue(status.problem().contains("'local'"), status.problem());
       assertEquals(List.of(), status.operations());
     }

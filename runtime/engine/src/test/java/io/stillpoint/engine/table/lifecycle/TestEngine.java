@@ -9,6 +9,7 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -19,6 +20,7 @@ import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
+import io.stillpoint.engine.snapshot.SnapshotSource;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
@@ -151,6 +153,12 @@ public final class TestEngine implements AutoCloseable {
     properties.put(BackendProperties.DURABLE, true);
     properties.put(BackendProperties.CONTROL_PLANE_DELAY, 20L);
     return properties;
+  }
+
+  /** Returns the operator's view of the poller, on a server without snapshots. */
+  public PollerAdmin poller() {
+    return new PollerAdmin(
+        control, backends, new SnapshotSource(backends, registry, new SnapshotDirectory(backends)));
   }
 
   /** Sets the duration of future table status transitions. */
