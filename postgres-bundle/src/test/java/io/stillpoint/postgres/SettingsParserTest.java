@@ -156,7 +156,7 @@ class SettingsParserTest {
     assertEquals(5, with("slots", "5").slots());
     assertEquals(
         "slots=6: use at most 5 with connections=10, or raise connections."
-            + " Long operations may take only half of the connections.",
+            + " Long operations may take only half of the connections",
         assertThrows(IllegalArgumentException.class, () -> with("slots", "6")).getMessage());
   }
 }

@@ -99,7 +99,7 @@ assertEquals(4, properties.get(BackendProperties.PERMITS));
     assertEquals(4, settings(Map.of("instance", "i", "memory", "true", "slots", "4")).slots());
     assertEquals(
         "slots=5: use at most 4 with readers=8, or raise readers."
-            + " Long operations may take only half of the connections.",
+            + " Long operations may take only half of the connections",
         assertThrows(
                 IllegalArgumentException.class,
                 () -> settings(Map.of("instance", "i", "memory", "true", "slots", "5")))

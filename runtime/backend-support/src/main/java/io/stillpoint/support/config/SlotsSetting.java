@@ -54,7 +54,7 @@ public final class SlotsSetting {
   public static int requireWithinPool(int slots, String poolKey, int poolSize) {
     if (slots > maximum(poolSize)) {
       throw new IllegalArgumentException(
-          "slots=%s: use at most %s with %s=%s, or raise %3$s. Long operations may take only half of the connections."
+          "slots=%s: use at most %s with %s=%s, or raise %3$s. Long operations may take only half of the connections"
               .formatted(slots, maximum(poolSize), poolKey, poolSize));
     }
     return slots;
