@@ -32,8 +32,9 @@ import java.util.Map;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
- * Moves the cities table through all four backends while clients read and write it, and then checks
- * every response and the final contents. Both {@code examples/tour/run} and CassandraIT run it.
+ * Runs the {@link SnapshotTour}. Then moves the cities table through all four backends while
+ * clients read and write it, and checks every response and the final contents. Both {@code
+ * examples/tour/run} and CassandraIT run it.
  */
 public final class Tour {
   private static final String TABLE = "Cities";
@@ -79,6 +80,7 @@ public final class Tour {
     config.putAll(CassandraServers.config(keyspace, "local"));
     try (ServerProcess server = ServerProcess.start(data, config);
         DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, CLIENTS)) {
+      new SnapshotTour(server, sdk).run();
       new Tour(server, sdk).travel(places);
     } finally {
       TestServer.dropDatabase(relations);
