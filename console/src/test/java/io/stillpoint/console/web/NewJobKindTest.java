@@ -86,7 +86,7 @@ class NewJobKindTest {
     }
 
     @Override
-    public JobHandler resume(Job job) {
+    public JobHandler resume(Job job, JobHandler.Attempt attempt) {
       return new JobHandler() {
         private int count = job.progress().isEmpty() ? 0 : Integer.parseInt(job.progress().utf8());
 

@@ -49,12 +49,12 @@ public final class BackupCatalog {
   private final Map<String, Decoded> decoded = new ConcurrentHashMap<>();
 
   private final Metadata metadata;
-  private final JobRecords jobs;
+  private final BackupQueue jobs;
   private final BackupStores stores;
 
   BackupCatalog(FeatureHost host, BackupStores stores) {
     metadata = host.metadata();
-    jobs = new JobRecords(host);
+    jobs = new BackupQueue(host);
     this.stores = stores;
   }
 
@@ -109,12 +109,13 @@ public final class BackupCatalog {
 
   private List<Backup> listBelow(String prefix) {
     // Read the jobs first. A job that finishes in between has then changed the rows already.
-    List<BackupJob> active = changingJobs(prefix);
+    List<BackupQueue.Entry> active = changingJobs(prefix);
     Map<String, Backup> backups = new HashMap<>();
     rows(stores.settings().store().text(), prefix)
         .forEach(info -> backups.put(info.folder(), new Backup(info, State.AVAILABLE)));
-    for (BackupJob job : active) {
-      if (job.kind() == BackupJob.Kind.BACKUP && job.status().state() == JobStatus.State.RUNNING) {
+    for (BackupQueue.Entry entry : active) {
+      BackupJob job = entry.job();
+      if (job.kind() == BackupJob.Kind.BACKUP && entry.report().isRunning()) {
         backups.put(job.folder(), creating(job));
       } else {
         backups.remove(job.folder());
@@ -125,8 +126,8 @@ public final class BackupCatalog {
         .toList();
   }
 
-  private List<BackupJob> changingJobs(String prefix) {
-    return jobs.active(
+  private List<BackupQueue.Entry> changingJobs(String prefix) {
+    return jobs.unfinished(
         job ->
             (job.kind() == BackupJob.Kind.BACKUP || job.kind() == BackupJob.Kind.DELETE)
                 && job.requireFolder().startsWith(prefix));

@@ -33,8 +33,8 @@ public record BackupContext(
     return host.clock().instant();
   }
 
-  JobRecords jobs() {
-    return new JobRecords(host);
+  BackupQueue jobs() {
+    return new BackupQueue(host);
   }
 
   BackupCatalog catalog() {

@@ -1,8 +1,8 @@
 package io.stillpoint.backup;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
 import io.stillpoint.api.coordination.NewPublication;
-import io.stillpoint.api.coordination.PinnedRevision;
 import io.stillpoint.api.coordination.Publication;
 import io.stillpoint.api.coordination.Publications.PublishResult;
 import io.stillpoint.api.error.TransientException;
@@ -78,8 +78,8 @@ final class BackupFolder {
                         }));
   }
 
-  /** Commits an attempt, provided that the job's record still has the given revision. */
-  void publish(Manifest manifest, String attempt, long revision) {
+  /** Commits an attempt, provided that its token is still valid. */
+  void publish(Manifest manifest, String attempt, FencingToken token) {
     Bytes content = manifest.encode();
     String staged = folder + attempt + ".staged";
     context.store(job).put(staged, content);
@@ -87,9 +87,9 @@ final class BackupFolder {
         new NewPublication(
             publicationName(),
             Bytes.utf8(Digests.sha256(content)),
-            List.of(new PinnedRevision(JobRecords.COLLECTION, job.id(), revision)),
+            List.of(),
             List.of(Bytes.utf8(staged)),
-            Optional.empty());
+            Optional.of(token));
     if (!(metadata.call((store, deadline) -> store.publications().publish(publication, deadline))
         instanceof PublishResult.Created)) {
       BackupStore store = context.writableStore(job);
@@ -98,7 +98,7 @@ final class BackupFolder {
         manifest.files().forEach(file -> store.delete(folder + file.path()));
       }
       store.delete(staged);
-      throw new TransientException("The job was canceled or taken over.");
+      throw new TransientException("The job was taken over.");
     }
     context.onStep().accept(BackupStep.PUBLISHED);
   }

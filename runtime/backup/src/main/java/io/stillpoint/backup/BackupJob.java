@@ -6,6 +6,7 @@ import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.mapOf;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.Job;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.codec.FieldType;
@@ -26,19 +27,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored record of a backup, restore, import, export, backup deletion or verification.
+ * The request for a backup, restore, import, export, backup deletion or verification. It is the
+ * payload of a job, and never changes.
  *
  * @param id the request time in milliseconds and a random suffix, as in DynamoDB's ARNs
  * @param table the table that is read or created
- * @param revision the revision of the record in the metadata store, or 0 before it is stored
  */
 public record BackupJob(
-    String id,
-    Kind kind,
-    TableDefinition table,
-    Map<Parameter, String> parameters,
-    JobStatus status,
-    long revision) {
+    String id, Kind kind, TableDefinition table, Map<Parameter, String> parameters) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private static final FieldType<Map<Parameter, String>> PARAMETERS =
@@ -47,6 +43,16 @@ public record BackupJob(
               "a map of known parameters",
               stored -> withKeys(stored, Parameter::valueOf),
               parameters -> withKeys(parameters, Parameter::name));
+
+  static final RecordCodec<BackupJob> CODEC =
+      RecordCodec.json(
+          "backup job",
+          fields ->
+              new BackupJob(
+                  fields.required("id", TEXT, BackupJob::id),
+                  fields.required("kind", enumOf(Kind.class), BackupJob::kind),
+                  fields.required("table", TABLE_DEFINITION, BackupJob::table),
+                  fields.required("parameters", PARAMETERS, BackupJob::parameters)));
 
   /** What a job does. The constant names are stored. */
   public enum Kind {
@@ -109,20 +115,17 @@ public record BackupJob(
     parameters = Map.copyOf(parameters);
   }
 
-  /** Creates a record that is not stored yet. */
+  /** Creates a request with a random ID. */
   static BackupJob create(Kind kind, TableDefinition table, Instant now) {
-    return create(kind, table, now, RANDOM.nextInt(), now);
+    return create(kind, table, now, RANDOM.nextInt());
   }
 
-  static BackupJob create(
-      Kind kind, TableDefinition table, Instant requested, int suffix, Instant now) {
+  static BackupJob create(Kind kind, TableDefinition table, Instant requested, int suffix) {
     return new BackupJob(
         String.format(Locale.ROOT, "%014d-%08x", requested.toEpochMilli(), suffix),
         kind,
         table,
-        Map.of(),
-        JobStatus.queued(now),
-        0);
+        Map.of());
   }
 
   /** Returns a copy with a parameter. A null value changes nothing. */
@@ -131,11 +134,7 @@ public record BackupJob(
     if (value != null) {
       changed.put(name, value);
     }
-    return new BackupJob(id, kind, table, changed, status, revision);
-  }
-
-  BackupJob with(JobStatus newStatus, long newRevision) {
-    return new BackupJob(id, kind, table, parameters, newStatus, newRevision);
+    return new BackupJob(id, kind, table, changed);
   }
 
   /** Returns a parameter, or null if it is absent. */
@@ -223,24 +222,11 @@ public record BackupJob(
   }
 
   Bytes encode() {
-    return codec(revision).encode(this);
+    return CODEC.encode(this);
   }
 
-  static BackupJob decode(Bytes json, long revision) {
-    return codec(revision).decode(json);
-  }
-
-  private static RecordCodec<BackupJob> codec(long revision) {
-    return RecordCodec.json(
-        "backup job",
-        fields ->
-            new BackupJob(
-                fields.required("id", TEXT, BackupJob::id),
-                fields.required("kind", enumOf(Kind.class), BackupJob::kind),
-                fields.required("table", TABLE_DEFINITION, BackupJob::table),
-                fields.required("parameters", PARAMETERS, BackupJob::parameters),
-                fields.inline(JobStatus.LAYOUT, BackupJob::status),
-                revision));
+  static BackupJob of(Job queued) {
+    return CODEC.decode(queued.payload());
   }
 
   private static <A, B> Map<B, String> withKeys(Map<A, String> map, Function<A, B> newKey) {

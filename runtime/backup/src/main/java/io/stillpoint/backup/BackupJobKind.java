@@ -1,37 +1,62 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
-import io.stillpoint.api.coordination.JobQueue;
-import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.api.error.OutcomeUnknownException;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.JobAction;
-import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobState.Stage;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
-/** Presents the {@link BackupJob} records, which share one queue, as jobs. Thread-safe. */
-final class BackupJobKind implements JobKind {
-  private final JobRecords records;
-  private final Function<Job, JobHandler> handlers;
-
-  BackupJobKind(JobRecords records, Function<Job, JobHandler> handlers) {
-    this.records = records;
-    this.handlers = handlers;
-  }
+/** The kind of the jobs whose payload is a {@link BackupJob}. Thread-safe. */
+record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handlers)
+    implements JobKind {
+  /** With the runner's backoff, a job can go without progress for about ten minutes. */
+  private static final int MAX_ATTEMPTS = 60;
 
   @Override
   public String queue() {
-    return JobRecords.QUEUE;
+    return BackupQueue.NAME;
   }
 
   @Override
-  public JobHandler resume(Job job) {
-    return handlers.apply(job);
+  public JobHandler resume(Job job, JobHandler.Attempt attempt) {
+    return handlers.apply(BackupJob.of(job), attempt);
+  }
+
+  @Override
+  public boolean retries(Throwable failure, int attempts) {
+    boolean mayPass =
+        failure instanceof TransientException
+            || failure instanceof OutcomeUnknownException
+            || failure instanceof StaleRevisionException
+            || (failure instanceof ServiceException service && service.type().status() >= 500)
+            || (failure instanceof BackupException backup && backup.isRetryable());
+    return mayPass && attempts < MAX_ATTEMPTS;
+  }
+
+  @Override
+  public Problem problemOf(Throwable failure, String cause) {
+    return Problem.ofFailure(
+        failure instanceof BackupException backup ? FeatureErrors.toError(backup) : failure, cause);
+  }
+
+  /** DynamoDB lists imports and exports for 90 days. */
+  @Override
+  public Duration retention(Job job) {
+    return Duration.ofDays(BackupJob.of(job).get(BackupJob.Parameter.BUCKET) != null ? 90 : 2);
   }
 
   /**
@@ -44,31 +69,28 @@ final class BackupJobKind implements JobKind {
 
   @Override
   public JobDescription describe(JobReport report) {
-    return describe(
-        records
-            .current(report.job())
-            .orElseThrow(() -> new AdminException("The record of the job has expired.")));
-  }
-
-  @Override
-  public List<JobDescription> history(Instant since) {
-    return records.finishedAfter(since).stream().map(BackupJobKind::describe).toList();
-  }
-
-  private static JobDescription describe(BackupJob job) {
-    JobStatus status = job.status();
-    JobStatus.Activity activity = status.activity();
-    boolean running = status.state() == JobStatus.State.RUNNING;
-    Duration elapsed = Duration.between(activity.started(), status.updated());
-    return new JobDescription(
-            job.kind().label(), titleOf(job.kind()), running ? activity.phase() : status.state())
+    BackupJob job = BackupJob.of(report.job());
+    return new JobDescription(job.kind().label(), titleOf(job.kind()), stateOf(job.kind(), report))
         .id(job.id())
         .table(job.table().account(), job.table().name())
         .startedAt(job.requested())
-        .progress(new Progress(activity.items(), activity.total(), elapsed), activity.bytes())
-        .problem(status.problem())
-        .actions(
-            running && job.kind() != BackupJob.Kind.DELETE ? List.of(JobAction.CANCEL) : List.of());
+        .actions(job.kind() == BackupJob.Kind.DELETE ? List.of() : List.of(JobAction.CANCEL));
+  }
+
+  private static JobState stateOf(BackupJob.Kind kind, JobReport report) {
+    Problem.Code problem = report.problem().code();
+    Bytes checkpoint = report.job().progress();
+    if (problem == Problem.Code.WAITING || problem == Problem.Code.WAITING_FOR_TURN) {
+      return Phase.WAITING;
+    } else if (checkpoint.isEmpty()) {
+      return Stage.QUEUED;
+    }
+    return switch (kind) {
+      case BACKUP, EXPORT -> WriteCheckpoint.CODEC.decode(checkpoint).phase();
+      case RESTORE, IMPORT -> LoadCheckpoint.decode(checkpoint).phase();
+      case VERIFY -> Phase.VERIFYING;
+      case DELETE -> Phase.DELETING;
+    };
   }
 
   private static String titleOf(BackupJob.Kind kind) {
@@ -84,18 +106,12 @@ final class BackupJobKind implements JobKind {
 
   @Override
   public String queueId(String id) {
-    return JobRecords.queueId(id);
-  }
-
-  /** Changes the record instead of the queue's entry, because the job must still clean up. */
-  @Override
-  public boolean cancel(Job job, JobQueue queue) {
-    return records.cancel(JobRecords.requestOf(job).id());
+    return BackupQueue.queueId(id);
   }
 
   @Override
   public String cancelAdvice(Job job) {
-    return JobRecords.requestOf(job).kind() == BackupJob.Kind.DELETE
+    return BackupJob.of(job).kind() == BackupJob.Kind.DELETE
         ? "The deletion of a backup cannot be canceled."
         : "It is no longer running, and is removing its partial work.";
   }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically checks the store, rebuilds the catalog from a newly configured store, applies
- * schedules and purges old jobs. Thread-safe.
+ * schedules and deletes what has expired. Thread-safe.
  */
 public final class BackupMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
@@ -71,7 +71,6 @@ public final class BackupMaintenance {
       Instant now = context.now();
       report(scheduler.run(now));
       if (now.isAfter(nextPurge)) {
-        context.jobs().purge(now);
         scheduler.expire(now);
         new Verifications(context.host()).purge();
         nextPurge = now.plus(Duration.ofHours(1));

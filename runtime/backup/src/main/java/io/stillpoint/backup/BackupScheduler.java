@@ -138,7 +138,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
         .ifPresent(
             located ->
                 service.start(
-                    BackupJob.create(kind, located.definition(), due, suffix, context.now())
+                    BackupJob.create(kind, located.definition(), due, suffix)
                         .with(Parameter.ARCHIVE, archive ? "true" : null)
                         .with(Parameter.SCHEDULE, schedule.name())
                         .with(Parameter.NAME, "scheduled-" + schedule.name())));

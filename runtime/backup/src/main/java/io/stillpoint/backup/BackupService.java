@@ -1,7 +1,6 @@
 package io.stillpoint.backup;
 
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
@@ -26,6 +25,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobMonitor;
+import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;
@@ -120,12 +120,12 @@ public final class BackupService implements AutoCloseable {
     pins =
         new LogPins(
             context.host(),
-            id -> context.jobs().find(id).filter(job -> !job.status().isFinished()).isPresent());
-    context.signer().register(JobRecords.QUEUE, context.jobs()::sensitiveParts);
+            id -> context.jobs().find(id).filter(job -> !job.report().hasEnded()).isPresent());
+    context.signer().register(BackupQueue.NAME, context.jobs()::sensitiveParts);
     runner =
         new JobRunner(
             monitor,
-            new BackupJobKind(context.jobs(), this::resume),
+            new BackupJobKind(this::resume),
             new Scheduler(context.host().clock(), "backup", THREADS),
             lease);
     listener = instance -> runner.wake();
@@ -139,28 +139,14 @@ public final class BackupService implements AutoCloseable {
     return new BackupService(context, monitor, lease);
   }
 
-  private JobHandler resume(Job queued) {
-    BackupJob job = JobRecords.requestOf(queued);
+  private JobHandler resume(BackupJob job, JobHandler.Attempt attempt) {
     return switch (job.kind()) {
       case BACKUP, EXPORT ->
-          new WriteHandler(
-              context,
-              this::isStopping,
-              compressors,
-              job,
-              sources,
-              pins,
-              queued.generation(),
-              () -> onStarted(job));
-      case RESTORE, IMPORT -> new LoadHandler(context, this::isStopping, job, sources);
-      case DELETE -> new DeleteHandler(context, this::isStopping, job);
-      case VERIFY ->
-          new VerifyHandler(context, this::isStopping, job, continuous, queued.progress());
+          new WriteHandler(context, job, attempt, compressors, sources, pins, () -> onStarted(job));
+      case RESTORE, IMPORT -> new LoadHandler(context, job, attempt, sources);
+      case DELETE -> new DeleteHandler(context, job, attempt);
+      case VERIFY -> new VerifyHandler(context, job, attempt, continuous);
     };
-  }
-
-  private boolean isStopping() {
-    return stopping;
   }
 
   private void onStarted(BackupJob job) {
@@ -174,12 +160,12 @@ public final class BackupService implements AutoCloseable {
     return context.now();
   }
 
-  /** Creates the record of a job, without storing it. */
+  /** Creates the request of a job, without storing it. */
   public BackupJob newJob(Kind kind, TableDefinition table) {
     return BackupJob.create(kind, table, context.now());
   }
 
-  public JobRecords jobs() {
+  public BackupQueue jobs() {
     return context.jobs();
   }
 
@@ -263,13 +249,18 @@ public final class BackupService implements AutoCloseable {
     }
   }
 
+  /** Returns whether a job has neither opened its input nor said why it cannot. */
+  private static boolean isStarting(JobReport report) {
+    return report.isRunning() && report.job().progress().isEmpty() && !report.problem().exists();
+  }
+
   private void awaitStart(String id, CountDownLatch started) {
     Deadline deadline = Deadline.after(SNAPSHOT_WAIT);
     try {
       while (!started.await(
           Math.min(POLL_INTERVAL.toNanos(), deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
         if (deadline.hasPassed()
-            || jobs().find(id).filter(job -> !job.status().hasStarted()).isEmpty()) {
+            || jobs().find(id).filter(job -> isStarting(job.report())).isEmpty()) {
           return;
         }
       }
@@ -308,7 +299,7 @@ public final class BackupService implements AutoCloseable {
     } catch (ServiceException | TransientException e) {
       if (!(e instanceof ServiceException service
           && service.type() == ErrorType.INTERNAL_SERVER_ERROR)) {
-        jobs().stop(job.id(), Problem.ofFailure(e, Throwables.message(e)));
+        jobs().withdraw(job, Problem.ofFailure(e, Throwables.message(e)));
       }
       throw e;
     } finally {
@@ -421,6 +412,7 @@ public final class BackupService implements AutoCloseable {
   public void close() {
     context.host().removeInstanceListener(listener);
     stopping = true;
+    runner.interrupt();
     maintenance.close();
     continuous.close();
     pins.close();

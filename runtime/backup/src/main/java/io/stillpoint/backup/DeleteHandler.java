@@ -3,14 +3,21 @@ package io.stillpoint.backup;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.codec.FieldType;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.JobHandler.Step;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** Deletes a backup. The manifest goes first, so that the remains never look complete. */
 final class DeleteHandler extends BackupJobHandler {
-  DeleteHandler(BackupContext context, BooleanSupplier isServerStopping, BackupJob job) {
-    super(context, isServerStopping, job);
+  /** The checkpoint names the last file that was deleted. The store no longer lists it. */
+  static final RecordCodec<String> CHECKPOINT =
+      RecordCodec.json(
+          "deletion checkpoint", fields -> fields.required("deleted", FieldType.TEXT, key -> key));
+
+  DeleteHandler(BackupContext context, BackupJob job, Attempt attempt) {
+    super(context, job, attempt);
   }
 
   @Override
@@ -25,15 +32,15 @@ final class DeleteHandler extends BackupJobHandler {
     for (BackupStore.StoredObject object : objects) {
       store.delete(object.key());
       if (until.hasPassed()) {
-        return unrecordedProgress();
+        return new Step.More(CHECKPOINT.encode(object.key()));
       }
     }
     store.deletePartial(folder);
-    return complete();
+    return COMPLETED;
   }
 
   @Override
-  boolean rollBack() {
-    return true;
+  public Step stop(Problem reason) {
+    return Step.Ended.stopped(reason);
   }
 }

@@ -3,12 +3,11 @@ package io.stillpoint.backup;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.backup.JobStatus.Activity;
-import io.stillpoint.backup.JobStatus.Phase;
 import io.stillpoint.backup.files.ItemRange;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
@@ -30,7 +29,6 @@ import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * items and indexes are complete (BKP-4).
  *
  * <p>Each attempt passes through {@link #prepare}, {@link #verify}, {@link #load} and {@link
- * #activate}. The job's status lets it skip the work of earlier attempts.
+ * #activate}. The {@link LoadCheckpoint} lets it skip the work of earlier attempts.
  */
 final class LoadHandler extends BackupJobHandler {
   /** How long the request may take to create the table after it has queued the job. */
@@ -52,8 +50,6 @@ final class LoadHandler extends BackupJobHandler {
   private @Nullable TableData target;
   private @Nullable ItemSource source;
 
-  private int verifiedParts;
-
   /** Null until the whole source is verified. */
   private @Nullable SourceCursor cursor;
 
@@ -63,11 +59,12 @@ final class LoadHandler extends BackupJobHandler {
   /** The item count of the last checkpoint. See {@link #raiseWatermark}. */
   private long loadedItems;
 
-  private String warning = "";
+  private LoadCheckpoint checkpoint;
+  private Problem warning = Problem.NONE;
 
-  LoadHandler(
-      BackupContext context, BooleanSupplier isServerStopping, BackupJob job, ItemSources sources) {
-    super(context, isServerStopping, job);
+  LoadHandler(BackupContext context, BackupJob job, Attempt attempt, ItemSources sources) {
+    super(context, job, attempt);
+    checkpoint = LoadCheckpoint.decode(attempt.checkpoint());
     this.sources = sources;
     claim =
         context
@@ -100,8 +97,9 @@ final class LoadHandler extends BackupJobHandler {
     boolean creating = hasActiveIntent();
     LocatedTable table = context.locate(job().table()).orElse(null);
     // A client cannot delete the table of a running job before it is ACTIVE.
-    if (table == null && status().activity().phase() == Phase.ACTIVATING) {
-      warning = "The table was deleted after it had become ACTIVE.";
+    if (table == null && checkpoint.phase() == Phase.ACTIVATING) {
+      warning =
+          Problem.of(Problem.Code.WARNING, "The table was deleted after it had become ACTIVE.");
       return completeActivated();
     }
     if (table != null && table.definition().status() != TableStatus.CREATING) {
@@ -124,27 +122,27 @@ final class LoadHandler extends BackupJobHandler {
     // That confirmed ownership after the table was read. Storing the same definition gives the
     // table a new revision, so the backend rejects the writes of earlier attempts.
     target = context.host().data(alter(table, table.definition()));
-    return CONTINUE;
+    return more();
   }
 
-  /** Skips the parts that earlier attempts verified. Always saves, to confirm ownership. */
+  /** Checks that the source is the one that was verified. Always saves, to confirm ownership. */
   private void resumeVerification(ItemSource source) {
-    JobStatus next = status();
-    // The source's fingerprint is stored once all its parts are verified.
-    if (next.fingerprint().isEmpty()) {
-      verifiedParts = next.verifiedParts();
-      if (next.activity().phase() != Phase.VERIFYING) {
-        next =
-            next.withActivity(
-                Activity.begin(Phase.VERIFYING, source.estimatedItems(), context.now()));
-      }
-    } else if (next.fingerprint().equals(source.fingerprint())) {
-      verifiedParts = source.parts();
-    } else {
+    if (checkpoint.phase() == Phase.VERIFYING) {
+      report(new Work(work().done(), source.estimatedItems()));
+    } else if (!source.fingerprint().equals(checkpoint.fingerprint())) {
       throw new BackupException(
           "The source files changed while the job was interrupted. Start it again.");
     }
-    save(next);
+    save(checkpoint);
+  }
+
+  private void save(LoadCheckpoint next) {
+    checkpoint = next;
+    attempt.save(more());
+  }
+
+  private Step more() {
+    return new Step.More(checkpoint.encode());
   }
 
   /** Checks the integrity of at least one more part. After the last, opens the cursor. */
@@ -153,7 +151,8 @@ final class LoadHandler extends BackupJobHandler {
     if (!source.prepare(until)) {
       return repeatedWork();
     }
-    int before = verifiedParts;
+    int before = checkpoint.verifiedParts();
+    int verifiedParts = before;
     try {
       while (verifiedParts < source.parts() && (verifiedParts == before || !until.hasPassed())) {
         source.verify(verifiedParts);
@@ -163,27 +162,25 @@ final class LoadHandler extends BackupJobHandler {
       // Keep partial progress even after a failure. The fingerprint below records completion.
       if (verifiedParts > before && verifiedParts < source.parts()) {
         long items = source.estimatedItems() * verifiedParts / source.parts();
-        save(
-            status()
-                .withActivity(status().activity().at(items, 0))
-                .withVerifiedParts(verifiedParts));
+        report(new Work(items, source.estimatedItems()));
+        save(LoadCheckpoint.verifying(verifiedParts));
       }
     }
     if (verifiedParts < source.parts()) {
-      return CONTINUE;
+      return more();
     }
-    if (status().activity().phase() != Phase.COPYING) {
+    if (checkpoint.phase() == Phase.VERIFYING) {
+      report(new Work(0, source.estimatedItems()));
       save(
-          status()
-              .withActivity(Activity.begin(Phase.COPYING, source.estimatedItems(), context.now()))
-              .withCheckpoint(status().checkpoint(), source.fingerprint()));
+          new LoadCheckpoint(
+              Phase.COPYING, verifiedParts, source.fingerprint(), SourceCursor.Checkpoint.START));
     }
     context.onStep().accept(BackupStep.VERIFIED);
     yieldTo(target.copy().instance());
-    cursor = new SourceCursor(source, status().checkpoint());
-    loadedItems = status().checkpoint().items();
-    written = status().checkpoint();
-    return CONTINUE;
+    cursor = new SourceCursor(source, checkpoint.position());
+    loadedItems = checkpoint.position().items();
+    written = checkpoint.position();
+    return more();
   }
 
   /** Writes items until the next checkpoint. After the last item, activates the table. */
@@ -203,7 +200,7 @@ final class LoadHandler extends BackupJobHandler {
       new Pipeline(context.host().budget().helpers(), sink, until)
           .run(List.of(items), position -> written = position);
     } catch (RuntimeException e) {
-      if (!written.equals(status().checkpoint())) {
+      if (!written.equals(checkpoint.position())) {
         checkpoint(target);
       }
       throw e;
@@ -211,13 +208,13 @@ final class LoadHandler extends BackupJobHandler {
     // Even without new items, because this checks that the table still has the earlier ones.
     checkpoint(target);
     context.onStep().accept(BackupStep.CHECKPOINTED);
-    return cursor.isExhausted() ? activate(target) : CONTINUE;
+    return cursor.isExhausted() ? activate(target) : more();
   }
 
   /** Makes the table and its indexes ACTIVE, with any settings that the job has saved for it. */
   private Step activate(TableData target) {
     flush(target.copy());
-    save(status().withActivity(status().activity().in(Phase.ACTIVATING)));
+    save(checkpoint.activating());
     TableDefinition table = target.copy().definition();
     String saved = job().get(BackupJob.Parameter.SETTINGS);
     if (saved != null) {
@@ -237,9 +234,20 @@ final class LoadHandler extends BackupJobHandler {
     return completeActivated();
   }
 
+  /** Ends a job whose table is ACTIVE. An import that has skipped invalid items ends as FAILED. */
   private Step completeActivated() {
     markRecovered();
-    return complete();
+    close();
+    SourceCursor.Checkpoint last = checkpoint.position();
+    if (last.errors() == 0) {
+      return new Step.Ended(Stage.COMPLETED, warning);
+    }
+    String skipped =
+        "Some of the items failed validation checks and were not imported. Errors: "
+            + last.errors()
+            + ". The first: "
+            + last.firstError();
+    return new Step.Ended(Stage.FAILED, Problem.of(Problem.Code.INVALID_ITEMS, skipped));
   }
 
   /** After a disaster recovery, marks the lost table as recovered. */
@@ -260,20 +268,20 @@ final class LoadHandler extends BackupJobHandler {
    * that. The warning is not stored, so an attempt that finds the table complete flushes again.
    */
   private void flush(LocatedTable table) {
-    warning = context.host().data(table).flush().note().orElse("");
-  }
-
-  @Override
-  Problem warning() {
-    return Problem.of(Problem.Code.WARNING, warning);
+    warning =
+        context
+            .host()
+            .data(table)
+            .flush()
+            .note()
+            .map(note -> Problem.of(Problem.Code.WARNING, note))
+            .orElse(Problem.NONE);
   }
 
   private void checkpoint(TableData target) {
     raiseWatermark(target, written.items());
-    save(
-        status()
-            .withActivity(status().activity().at(written.items(), written.bytes()))
-            .withCheckpoint(written, status().fingerprint()));
+    report(new Work(written.items(), work().total(), written.bytes()));
+    save(checkpoint.at(written));
   }
 
   /**
@@ -296,7 +304,8 @@ final class LoadHandler extends BackupJobHandler {
   }
 
   @Override
-  boolean rollBack() {
+  public Step stop(Problem reason) {
+    close();
     if (hasActiveIntent()) {
       throw new TransientException("The table is still being created or deleted.");
     }
@@ -304,11 +313,10 @@ final class LoadHandler extends BackupJobHandler {
     if (table.isPresent() && table.get().definition().status() != TableStatus.CREATING) {
       // An earlier attempt has activated the table, so the job completes after all.
       flush(table.get());
-      markRecovered();
-      return false;
+      return completeActivated();
     }
     table.ifPresent(partial -> context.host().delete(partial));
-    return true;
+    return Step.Ended.stopped(reason);
   }
 
   @Override

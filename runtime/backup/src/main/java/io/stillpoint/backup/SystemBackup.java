@@ -53,7 +53,7 @@ record SystemBackup(BackupContext context, BackupService service) {
             .orElse(new SpaceSize(0, 0));
     BackupJob job =
         service
-            .withLocation(BackupJob.create(BackupJob.Kind.BACKUP, table, time, 0, time))
+            .withLocation(BackupJob.create(BackupJob.Kind.BACKUP, table, time, 0))
             .with(Parameter.NAME, table.name() + BackupInfo.SYSTEM_SUFFIX);
     BackupInfo.Origin origin =
         new BackupInfo.Origin(

@@ -7,15 +7,14 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupJob.Parameter;
-import io.stillpoint.backup.JobStatus.Activity;
 import io.stillpoint.backup.continuous.ArchiveCheck;
 import io.stillpoint.backup.continuous.ContinuousBackups;
-import io.stillpoint.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.verify.Check;
 import io.stillpoint.backup.verify.ScanPosition;
 import io.stillpoint.backup.verify.TableCheck;
 import io.stillpoint.backup.verify.Verification;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
@@ -27,13 +26,12 @@ import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies a table and then, if requested, its archive. It resumes from the queue's checkpoint. */
+/** Verifies a table and then, if requested, its archive. */
 final class VerifyHandler extends BackupJobHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VerifyHandler.class);
 
@@ -52,7 +50,7 @@ final class VerifyHandler extends BackupJobHandler {
   /** Identifies the scan order in which the position is valid. A swap can change the order. */
   private long scanOrderSince;
 
-  /** The number of the checks' steps that did not just wait. It only measures progress. */
+  /** The number of the checks' steps that did not just wait, since the position last changed. */
   private long steps;
 
   /** The first known estimate of the number of items, or 0. */
@@ -63,26 +61,19 @@ final class VerifyHandler extends BackupJobHandler {
    *
    * @param position null if the current check must start again
    */
-  record ResumePoint(
-      @Nullable ScanPosition position, long steps, long scanOrderSince, Verification result) {
+  record ResumePoint(@Nullable ScanPosition position, long scanOrderSince, Verification result) {
     static final RecordCodec<ResumePoint> CODEC =
         RecordCodec.json(
             "verification checkpoint",
             fields ->
                 new ResumePoint(
                     fields.optional("position", ScanPosition.FIELD, ResumePoint::position),
-                    fields.required("steps", LONG, ResumePoint::steps),
                     fields.required("scanOrderSince", LONG, ResumePoint::scanOrderSince),
                     fields.required("result", objectOf(Verification.LAYOUT), ResumePoint::result)));
   }
 
-  VerifyHandler(
-      BackupContext context,
-      BooleanSupplier isServerStopping,
-      BackupJob job,
-      ContinuousBackups archives,
-      Bytes checkpoint) {
-    super(context, isServerStopping, job);
+  VerifyHandler(BackupContext context, BackupJob job, Attempt attempt, ContinuousBackups archives) {
+    super(context, job, attempt);
     this.archives = archives;
     claim =
         context
@@ -91,18 +82,16 @@ final class VerifyHandler extends BackupJobHandler {
             .claim(Category.VERIFICATION, () -> "verification of " + job.table().name());
     results = new Verifications(context.host());
     result = Verification.start(job.table().id(), /* archive= */ false, context.now());
-    if (!checkpoint.isEmpty()) {
-      ResumePoint saved = ResumePoint.CODEC.decode(checkpoint);
+    if (!attempt.checkpoint().isEmpty()) {
+      ResumePoint saved = ResumePoint.CODEC.decode(attempt.checkpoint());
       result = saved.result();
       position = saved.position();
       scanOrderSince = saved.scanOrderSince();
-      steps = position == null ? 0 : saved.steps();
     }
   }
 
-  @Override
-  Bytes position() {
-    return ResumePoint.CODEC.encode(new ResumePoint(position, steps, scanOrderSince, result));
+  private Bytes checkpoint() {
+    return ResumePoint.CODEC.encode(new ResumePoint(position, scanOrderSince, result));
   }
 
   @Override
@@ -122,13 +111,28 @@ final class VerifyHandler extends BackupJobHandler {
     initialItems = initialItems == 0 ? total : initialItems;
     boolean growing = total > initialItems;
     yieldTo(table.instance());
+    ScanPosition before = position;
     Check.State state = run(open(table.definition(), total), context.host().data(table), growing);
     if (state == Check.State.WAITING) {
       claim.releaseSlot();
       return waitFor("Waiting for the recovery archive to catch up.");
     }
-    saveProgress(total);
-    return state == Check.State.DONE ? finish(table.definition()) : CONTINUE;
+    report(new Work(result.items(), total));
+    Step next =
+        position == null || position.equals(before)
+            ? new Step.Repeatable(checkpoint(), steps)
+            : resumeHere();
+    if (state != Check.State.DONE) {
+      return next;
+    }
+    // A former owner must not store its result.
+    attempt.save(next);
+    return finish(table.definition());
+  }
+
+  private Step resumeHere() {
+    steps = 0;
+    return new Step.More(checkpoint());
   }
 
   /** Returns the current check, which it resumes or restarts if necessary. */
@@ -186,27 +190,6 @@ final class VerifyHandler extends BackupJobHandler {
     return state;
   }
 
-  private void saveProgress(long total) {
-    Activity last = status().activity();
-    // A lower item count means that a check has started over, so its timing starts over too.
-    boolean continues = last.phase() == JobStatus.Phase.VERIFYING && last.items() <= result.items();
-    JobStatus next =
-        status()
-            .withActivity(
-                new Activity(
-                    JobStatus.Phase.VERIFYING,
-                    continues ? last.started() : context.now(),
-                    result.items(),
-                    0,
-                    total));
-    // No attempt resumes from the checkpoint in the job's status. Its offset holds the most steps
-    // that any attempt has reached, and raising it resets the count of attempts.
-    if (steps > next.checkpoint().offset()) {
-      next = next.withCheckpoint(new Checkpoint(0, steps, 0, 0), /* source= */ "");
-    }
-    save(next);
-  }
-
   /** Stores a finished check's result. Then checks the archive, if that is still to be done. */
   private Step finish(TableDefinition table) {
     publish();
@@ -215,10 +198,11 @@ final class VerifyHandler extends BackupJobHandler {
       results.delete(table.id(), /* archive= */ true);
     }
     if (result.archive() || job().get(Parameter.ARCHIVE) == null) {
-      return complete();
+      close();
+      return new Step.Ended(Stage.COMPLETED, warning());
     }
     restart(/* archive= */ true);
-    return CONTINUE;
+    return resumeHere();
   }
 
   private void publish() {
@@ -237,8 +221,7 @@ final class VerifyHandler extends BackupJobHandler {
     }
   }
 
-  @Override
-  Problem warning() {
+  private Problem warning() {
     // The table's own result was stored before the check of its archive began.
     Stream<Verification> earlier =
         result.archive()
@@ -255,11 +238,12 @@ final class VerifyHandler extends BackupJobHandler {
 
   /** Keeps the mismatches of an unfinished check. Without any, it has proved nothing. */
   @Override
-  boolean rollBack() {
+  public Step stop(Problem reason) {
+    close();
     if (result.unrepaired() > 0) {
       publish();
     }
-    return true;
+    return Step.Ended.stopped(reason);
   }
 
   private void closeCheck() {

@@ -7,8 +7,6 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupJob.Parameter;
-import io.stillpoint.backup.JobStatus.Activity;
-import io.stillpoint.backup.JobStatus.Phase;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.continuous.LoggedCopy;
@@ -25,6 +23,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Throttle;
@@ -32,6 +31,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.JobReport.Outcome;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.format.table.ChangeLogSettings;
@@ -47,7 +47,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +73,7 @@ final class WriteHandler extends BackupJobHandler {
   private final BackupFolder folder;
 
   /** Keeps the file names of this attempt apart from those of all others. */
-  private final String attempt;
+  private final String filePrefix;
 
   /** Wakes the request that waits for the job to start. */
   private final Runnable onStarted;
@@ -97,14 +96,13 @@ final class WriteHandler extends BackupJobHandler {
 
   WriteHandler(
       BackupContext context,
-      BooleanSupplier isServerStopping,
-      Executor compressors,
       BackupJob job,
+      Attempt attempt,
+      Executor compressors,
       ItemSources sources,
       LogPins pins,
-      long generation,
       Runnable onStarted) {
-    super(context, isServerStopping, job);
+    super(context, job, attempt);
     this.compressors = compressors;
     this.onStarted = onStarted;
     this.sources = sources;
@@ -115,14 +113,21 @@ final class WriteHandler extends BackupJobHandler {
             .budget()
             .claim(Category.BACKUP, () -> job.kind().label() + " of " + job.table().name());
     folder = new BackupFolder(context, job);
-    attempt = "g" + generation + "-" + UUID.randomUUID();
+    filePrefix = "g" + attempt.token().generation() + "-" + UUID.randomUUID();
+  }
+
+  private Optional<WriteCheckpoint> checkpoint() {
+    return WriteCheckpoint.decode(attempt.checkpoint());
+  }
+
+  /** Returns where a logged copy continues, or null if none has begun. */
+  private @Nullable String logCheckpoint() {
+    return checkpoint().map(WriteCheckpoint::loggedCopy).orElse(null);
   }
 
   @Override
-  void onSaved() {
-    if (status().hasStarted()) {
-      onStarted.run();
-    }
+  void onWaiting() {
+    onStarted.run();
   }
 
   @Override
@@ -172,7 +177,12 @@ final class WriteHandler extends BackupJobHandler {
       }
       // A logged copy reports after its first step, by which a small table has its instant.
       if (loggedCopy == null) {
-        save(status().withActivity(Activity.begin(Phase.COPYING, estimatedItems, context.now())));
+        report(new Work(0, estimatedItems));
+        Instant time = Objects.requireNonNull(origin).time();
+        attempt.save(
+            new Step.Repeatable(
+                new WriteCheckpoint(Phase.COPYING, time, logCheckpoint()).encode(), 0));
+        onStarted.run();
         context.onStep().accept(BackupStep.SNAPSHOT_OPENED);
       }
     }
@@ -195,10 +205,12 @@ final class WriteHandler extends BackupJobHandler {
           ? new TransientException("The snapshot has ended: " + e.getMessage(), e)
           : e;
     }
-    saveProgress();
+    report(new Work(items, estimatedItems, bytes));
+    Step copied = new Step.Repeatable(attempt.checkpoint(), items);
     if (more) {
-      return repeatedWork();
+      return copied;
     }
+    attempt.save(copied);
     closeInput.run();
     return commit(
         new Manifest(
@@ -211,34 +223,22 @@ final class WriteHandler extends BackupJobHandler {
         copy.advance(throttle(), Deadline.after(context.checkpointInterval()));
     copy.instance().ifPresentOrElse(this::yieldTo, this::stopYielding);
     Phase phase = copy.instance().isPresent() ? Phase.COPYING : Phase.MERGING;
-    Activity activity = status().activity();
-    if (activity.phase() != phase || status().logCheckpoint() == null) {
-      activity = Activity.begin(phase, estimatedItems, context.now());
-    }
-    long size = manifest.map(complete -> complete.info().bytes()).orElse(0L);
-    save(
-        status()
-            .withActivity(activity.at(copy.items(), size))
-            .withLogCheckpoint(copy.checkpoint()));
+    Instant began =
+        checkpoint()
+            .filter(last -> last.loggedCopy() != null)
+            .map(WriteCheckpoint::time)
+            .orElseGet(context::now);
+    report(new Work(copy.items(), estimatedItems));
+    attempt.save(new Step.More(new WriteCheckpoint(phase, began, copy.checkpoint()).encode()));
+    onStarted.run();
     context.onStep().accept(BackupStep.COPY_CHECKPOINTED);
     return manifest.map(this::commit).orElseGet(this::repeatedWork);
-  }
-
-  private void saveProgress() {
-    JobStatus next = status().withActivity(status().activity().at(items, bytes));
-    // No attempt resumes from this checkpoint. It holds the most items that any attempt has
-    // copied, and raising it resets the count of attempts. It also shows that a snapshot was open.
-    if (items > next.checkpoint().items()) {
-      SourceCursor.Checkpoint furthest = new SourceCursor.Checkpoint(0, items, items, bytes);
-      next = next.withCheckpoint(furthest, /* source= */ "");
-    }
-    save(next);
   }
 
   /** Publishes the manifest of the data files, if this attempt still owns the job. */
   private Step commit(Manifest manifest) {
     context.onStep().accept(BackupStep.DATA_WRITTEN);
-    folder.publish(manifest, attempt, job().revision());
+    folder.publish(manifest, filePrefix, attempt.token());
     return finish(manifest);
   }
 
@@ -247,8 +247,8 @@ final class WriteHandler extends BackupJobHandler {
     BackupStore store = context.writableStore(job());
     // Confirm ownership after listing. The list then cannot contain the files of a successor.
     List<BackupStore.StoredObject> abandoned = store.list(job().requireFolder());
-    save(status());
-    if (status().logCheckpoint() == null) {
+    attempt.save(new Step.More(attempt.checkpoint()));
+    if (logCheckpoint() == null) {
       abandoned.forEach(object -> store.delete(object.key()));
     }
     if (job().kind() == BackupJob.Kind.EXPORT) {
@@ -260,7 +260,7 @@ final class WriteHandler extends BackupJobHandler {
     return new DataFileWriter(
         store,
         job().requireFolder(),
-        attempt,
+        filePrefix,
         job().outputFormat(),
         context.stores().settings().gzipLevel(),
         compressors);
@@ -276,18 +276,17 @@ final class WriteHandler extends BackupJobHandler {
             .orElseThrow(this::tableDeleted);
     if (located.isSealed()) {
       return openSealed(located);
-    } else if (status().logCheckpoint() != null) {
+    } else if (logCheckpoint() != null) {
       openLoggedCopy(writer);
-      return status().activity().total();
+      return work().total();
     }
 
     boolean canUseLog = LogPins.canPin(located.definition());
-    boolean hasLostSnapshot =
-        status().activity().phase() == Phase.COPYING || status().checkpoint().items() > 0;
+    boolean hasLostSnapshot = checkpoint().isPresent();
     if (canUseLog && hasLostSnapshot) {
       try {
         openLoggedCopy(writer);
-        return status().activity().total();
+        return work().total();
       } catch (TransientException e) {
         // A database that is full or read-only may still offer snapshots.
         LOG.info("Job {} cannot use the change log: {}", job().id(), e.getMessage());
@@ -327,7 +326,7 @@ final class WriteHandler extends BackupJobHandler {
             /* keyOrdered= */ false,
             context.now(),
             /* position= */ null);
-    return status().activity().total();
+    return work().total();
   }
 
   /** Lists what must be older than the backup's instant. Returns null for an export. */
@@ -371,7 +370,7 @@ final class WriteHandler extends BackupJobHandler {
             job().requireFolder(),
             writer,
             this::prepareDescription);
-    loggedCopy = new LoggedCopy(context.host(), pins, target, status().logCheckpoint());
+    loggedCopy = new LoggedCopy(context.host(), pins, target, logCheckpoint());
     closeInput = loggedCopy::close;
   }
 
@@ -449,27 +448,38 @@ final class WriteHandler extends BackupJobHandler {
   }
 
   private Step finish(Manifest manifest) {
+    BackupInfo info = manifest.info();
+    report(new Work(info.items(), work().total(), info.bytes()));
+    Phase phase = checkpoint().map(WriteCheckpoint::phase).orElse(Phase.COPYING);
+    Step committed =
+        new Step.More(new WriteCheckpoint(phase, info.requireOrigin().time(), null).encode());
+    // A token does not show a cancellation, which takes effect until the manifests are written.
+    attempt.save(committed);
     folder.writeManifests(manifest);
     // A paused former owner must not list a backup that has been deleted since.
-    save(status());
+    attempt.save(committed);
     folder.register(manifest);
-    return complete();
+    close();
+    return COMPLETED;
   }
 
   @Override
-  boolean rollBack() {
+  public Step stop(Problem reason) {
+    close();
     Optional<Manifest> complete = folder.findComplete();
     complete.ifPresentOrElse(folder::register, () -> folder.deleteExcept(key -> false));
-    return complete.isEmpty();
+    return complete.isPresent() ? COMPLETED : Step.Ended.stopped(reason);
   }
 
   @Override
-  void onFinished() {
+  public void onEnded(Outcome outcome) {
     folder.deletePublication();
+    super.onEnded(outcome);
   }
 
   @Override
   public void close() {
+    onStarted.run();
     claim.close();
     closeInput.run();
     // The runner retains the handler of a failed attempt, so drop the buffers.

@@ -10,7 +10,6 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.SourceCursor.Checkpoint;
 import io.stillpoint.backup.verify.ScanPosition;
 import io.stillpoint.backup.verify.Verification;
-import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.codec.Golden;
 import java.util.List;
@@ -20,6 +19,13 @@ import org.junit.jupiter.api.Test;
 
 @Tag("RT-12")
 class BackupJobGoldenTest {
+
+  private static final BackupJob IMPORT =
+      new BackupJob(
+          "01767225600000-0000002a",
+          BackupJob.Kind.IMPORT,
+          TABLE,
+          Map.of(BackupJob.Parameter.PATH, "/data/in"));
 
   private static final Verification RESULT =
       new Verification(TABLE_ID, true, day(1), 3, 2, 1, List.of("first", "second"));
@@ -33,50 +39,41 @@ class BackupJobGoldenTest {
   void verificationCheckpoint() {
     assertSameBytes(
         "verification-checkpoint.json",
-        new VerifyHandler.ResumePoint(new ScanPosition(16, Golden.KEY), 4, 5, RESULT),
+        new VerifyHandler.ResumePoint(new ScanPosition(16, Golden.KEY), 5, RESULT),
         VerifyHandler.ResumePoint.CODEC);
   }
 
   @Test
   void verificationCheckpointWithoutPosition() {
-    var point = new VerifyHandler.ResumePoint(null, 4, 5, RESULT);
+    var point = new VerifyHandler.ResumePoint(null, 5, RESULT);
     Bytes stored = VerifyHandler.ResumePoint.CODEC.encode(point);
-
     assertEquals(point, VerifyHandler.ResumePoint.CODEC.decode(stored));
   }
 
-  private static BackupJob importJob(Problem problem, int verifiedParts, Checkpoint checkpoint) {
-    var activity = new JobStatus.Activity(JobStatus.Phase.COPYING, day(1), 2, 3, 4);
-    return new BackupJob(
-        "01767225600000-0000002a",
-        BackupJob.Kind.IMPORT,
-        TABLE,
-        Map.of(BackupJob.Parameter.PATH, "/data/in"),
-        new JobStatus(
-            JobStatus.State.RUNNING,
-            problem,
-            1,
-            activity,
-            verifiedParts,
-            checkpoint,
-            "f1",
-            null,
-            day(2)),
-        7);
-  }
-
-  private static BackupJob decode(Bytes stored) {
-    return BackupJob.decode(stored, 7);
+  @Test
+  void request() {
+    assertSameBytes("backup-request.json", IMPORT, BackupJob.CODEC);
   }
 
   @Test
-  void job() {
-    Checkpoint checkpoint = new Checkpoint(6, 7, 8, 9, 10, "bad");
+  void loadCheckpoint() {
     assertSameBytes(
-        "backup-job.json",
-        importJob(new Problem(Problem.Code.WAITING, "later", "why"), 5, checkpoint),
-        BackupJobGoldenTest::decode,
-        BackupJob::encode);
+        "restore-checkpoint.json",
+        new LoadCheckpoint(Phase.COPYING, 5, "f1", new Checkpoint(6, 7, 8, 9, 10, "bad")),
+        LoadCheckpoint.CODEC);
+  }
+
+  @Test
+  void writeCheckpoint() {
+    assertSameBytes(
+        "backup-checkpoint.json",
+        new WriteCheckpoint(Phase.MERGING, day(1), "{}"),
+        WriteCheckpoint.CODEC);
+  }
+
+  @Test
+  void deletionCheckpoint() {
+    assertSameBytes("deletion-checkpoint.json", "data/1.json.gz", DeleteHandler.CHECKPOINT);
   }
 
   /** A signature is valid only for these exact bytes. */
@@ -85,6 +82,6 @@ class BackupJobGoldenTest {
     assertEquals(
         new SensitiveRecord(
             "import/01767225600000-0000002a", Golden.read("signed-import.json").utf8()),
-        decode(Golden.read("backup-job.json")).sensitivePart().orElseThrow());
+        IMPORT.sensitivePart().orElseThrow());
   }
 }

@@ -6,6 +6,8 @@ import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -132,6 +134,18 @@ class BackupJobTest extends BackupFixture {
   }
 
   @Test
+  @Tag("BKP-7")
+  void cancelsBackupThatWaitsForSlot() {
+    try (OpenSnapshot holder = server.source.openForBackup(ACCOUNT, TABLE, "test").orElseThrow()) {
+      String id = server.startBackup();
+      awaitProblem("the only slot is taken");
+      server.jobs.cancel(id);
+      server.expect(id, "CANCELED");
+      assertNotNull(holder.next());
+    }
+  }
+
+  @Test
   @Tag("SNAP-8")
   void restoreAndOnlineCopyNeedSlots() {
     String id = server.backUp();
@@ -194,7 +208,7 @@ class BackupJobTest extends BackupFixture {
         "the job has finished",
         () -> {
           server.engine.clock.advance(Duration.ofSeconds(1));
-          return server.service.jobs().find(restore).orElseThrow().status().isFinished();
+          return server.service.jobs().find(restore).orElseThrow().report().hasEnded();
         });
     assertEquals(5, server.expect(restore, "COMPLETED").progress().done());
   }
@@ -225,7 +239,7 @@ class BackupJobTest extends BackupFixture {
         "The items cannot be read",
         server.client.fails(
             "DescribeBackup",
-            "{'BackupArn':'" + server.service.jobs().find(id).orElseThrow().arn() + "'}"));
+            "{'BackupArn':'" + server.service.jobs().find(id).orElseThrow().job().arn() + "'}"));
     BackupMonitor monitor = new BackupMonitor(server.service, server.engine.host, server.saver);
     assertEquals(Result.Status.WARN, monitor.execute().getStatus());
     assertEquals(List.of(), monitor.metrics());
@@ -249,6 +263,7 @@ class BackupJobTest extends BackupFixture {
     List<Path> files = server.files();
     String manifest = Files.readString(files.get(3));
     resumeFormerOwner();
+    assertFalse(server.steps.contains(BackupStep.PUBLISHED), "[COORD-4/manifest]");
     assertEquals(manifest, Files.readString(files.get(3)), "[COORD-4/manifest]");
     assertEquals(files, server.files());
     server.backups.verify(id, progress -> {});
@@ -283,7 +298,7 @@ class BackupJobTest extends BackupFixture {
             return backend
                 .coordination()
                 .jobs()
-                .unfinished(JobRecords.QUEUE, 1, TestEngine.deadline())
+                .unfinished(BackupQueue.NAME, 1, TestEngine.deadline())
                 .isEmpty();
           });
       successor.expect(id, "COMPLETED");

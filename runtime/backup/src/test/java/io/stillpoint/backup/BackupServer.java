@@ -164,7 +164,7 @@ final class BackupServer implements AutoCloseable {
   JobSummary expect(String id, String state) {
     await(
         "job " + id + " has finished",
-        () -> service.jobs().find(id).orElseThrow().status().isFinished());
+        () -> service.jobs().find(id).orElseThrow().report().hasEnded());
     JobSummary job = jobs.await(id, running -> false);
     assertEquals(state, job.state().name(), () -> "[BKP-3/state] " + job);
     return job;

@@ -3,6 +3,7 @@ package io.stillpoint.backup;
 import static io.stillpoint.backup.BackupServer.TABLE;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
+import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -32,6 +33,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -301,7 +303,7 @@ class ImportExportTest extends BackupFixture {
   void importsNoLocalPathThatWasPlantedInTheDatabase() throws IOException {
     String real = importInShell("Real", write("real.json", LINE), "{" + BackupServer.SCHEMA + "}");
     server.awaitIdle();
-    BackupJob template = server.service.jobs().find(real).orElseThrow();
+    BackupJob template = server.service.jobs().find(real).orElseThrow().job();
     BackupJob planted =
         server
             .service
@@ -328,6 +330,24 @@ class ImportExportTest extends BackupFixture {
             .expect(importInShell(table, source, "{" + BackupServer.SCHEMA + "}"), "FAILED")
             .toString());
     server.awaitAbsent(table);
+  }
+
+  @Test
+  void remembersExportForNinetyDays() {
+    server.createTable(TABLE, 5, 1);
+    String arn = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
+    String backup = server.backUp();
+    await(
+        "the jobs have left the queue",
+        () -> server.engine.jobs.unfinished(BackupQueue.NAME).isEmpty());
+    server.engine.clock.advance(Duration.ofDays(89));
+    server.engine.clock.advanceUntil(
+        "the backup's job is forgotten", () -> server.service.jobs().find(backup).isEmpty());
+    assertContains(
+        "'ItemCount':5", server.client.ok("DescribeExport", "{'ExportArn':'" + arn + "'}"));
+    server.engine.clock.advance(Duration.ofDays(2));
+    server.engine.clock.advanceUntil(
+        "the export is forgotten", () -> !server.client.ok("ListExports", "{}").contains(arn));
   }
 
   @Test
@@ -385,7 +405,7 @@ class ImportExportTest extends BackupFixture {
   void confinesClientsToTheirAccountAndBuckets() {
     server.createTable(TABLE, 1, 1);
     String export = member(server.client.ok("ExportTableToPointInTime", EXPORT), "ExportArn");
-    String backup = server.service.jobs().find(server.backUp()).orElseThrow().arn();
+    String backup = server.service.jobs().find(server.backUp()).orElseThrow().job().arn();
     assertContains(
         "outside the store", server.client.fails("ImportTable", request("Copy", "../store", JSON)));
     assertContains(

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.backup.admin.BackupSummary;
+import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.Sequencer;
@@ -66,10 +68,6 @@ class LoggedBackupTest extends BackupFixture {
     return ChangeLogSettings.of(TableDocument.decode(server.stored(TABLE).document()));
   }
 
-  private JobStatus status() {
-    return server.service.jobs().active(job -> true).get(0).status();
-  }
-
   private void assertHasCurrentItems(String id) throws IOException {
     assertEquals(
         Optional.of(BackupSummary.Consistency.CHANGE_LOG),
@@ -100,7 +98,11 @@ class LoggedBackupTest extends BackupFixture {
   void replacesLostSnapshot() throws IOException {
     server.createTable(TABLE, ITEMS, 1);
     server.onStep =
-        step -> server.snapshots.list().forEach(open -> server.snapshots.close(open.id()));
+        step ->
+            server
+                .source
+                .list()
+                .forEach(open -> open.snapshot().expire("the database discarded it"));
     assertHasCurrentItems(server.backUp());
   }
 
@@ -150,16 +152,16 @@ class LoggedBackupTest extends BackupFixture {
     // Each page has two of these items, and each step stages or merges one page.
     server.createTable(TABLE, 80, 300_000);
     refuseSnapshots();
-    Set<JobStatus.Phase> interrupted = ConcurrentHashMap.newKeySet();
+    Set<JobState> interrupted = ConcurrentHashMap.newKeySet();
     List<Long> afterward = new CopyOnWriteArrayList<>();
     server.onStep =
         step -> {
           if (step == BackupStep.COPY_CHECKPOINTED) {
-            JobStatus.Activity activity = status().activity();
-            if (interrupted.contains(activity.phase())) {
-              afterward.add(activity.items());
-            } else if (activity.items() >= 70) {
-              interrupted.add(activity.phase());
+            JobSummary job = server.jobs.list().get(0);
+            if (interrupted.contains(job.state())) {
+              afterward.add(job.progress().done());
+            } else if (job.progress().done() >= 70) {
+              interrupted.add(job.state());
               throw new TransientException("The connection was lost.");
             }
           }

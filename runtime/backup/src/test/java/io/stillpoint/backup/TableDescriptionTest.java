@@ -193,7 +193,7 @@ class TableDescriptionTest extends BackupFixture {
     create(BackupServer.SCHEMA);
     String request =
         "{'TargetTableName':'Copy','BackupArn':'"
-            + server.service.jobs().find(server.backUp()).orElseThrow().arn()
+            + server.service.jobs().find(server.backUp()).orElseThrow().job().arn()
             + "'}";
     List<String> repeated = new ArrayList<>();
     server.onStep =

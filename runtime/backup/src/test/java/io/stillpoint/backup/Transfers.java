@@ -20,7 +20,7 @@ record Transfers(BackupServer server, String table, int accounts) {
   void assertBackupBalances(int rate) {
     String id = server.backups.create(TestEngine.ACCOUNT, table, "slow", rate);
     Deadline deadline = Deadline.after(Duration.ofMinutes(5));
-    for (int n = 1; !server.service.jobs().find(id).orElseThrow().status().isFinished(); n++) {
+    for (int n = 1; !server.service.jobs().find(id).orElseThrow().report().hasEnded(); n++) {
       assertFalse(deadline.hasPassed(), "the backup does not end");
       server.client.ok(
           "TransactWriteItems",

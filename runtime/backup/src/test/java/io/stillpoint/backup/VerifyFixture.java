@@ -226,13 +226,13 @@ abstract class VerifyFixture extends BackupFixture {
   private String jobWarning(boolean archive) {
     String job = admin().start(ACCOUNT, TABLE, archive, false, 0);
     finish(job);
-    return server.service.jobs().find(job).orElseThrow().status().problem().operatorText();
+    return server.service.jobs().find(job).orElseThrow().report().problem().operatorText();
   }
 
   List<Summary> finish(String job) {
     server.engine.clock.advanceUntil(
         "the job has finished",
-        () -> server.service.jobs().find(job).orElseThrow().status().isFinished());
+        () -> server.service.jobs().find(job).orElseThrow().report().hasEnded());
     server.expect(job, "COMPLETED");
     return admin().list();
   }

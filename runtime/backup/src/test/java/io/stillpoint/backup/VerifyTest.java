@@ -165,7 +165,7 @@ class VerifyTest extends VerifyFixture {
     plant(INDEX, 0, derived(INDEX, 0).key(), null);
     String id = admin().start(ACCOUNT, TABLE, false, false, 2);
     LongSupplier items =
-        () -> server.service.jobs().find(id).orElseThrow().status().activity().items();
+        () -> server.service.jobs().find(id).orElseThrow().report().progress().done();
     AtomicLong previous = new AtomicLong();
     // The count starts again with the second pass, which is the one that can be resumed.
     server.engine.clock.advanceUntil(
@@ -181,7 +181,8 @@ class VerifyTest extends VerifyFixture {
         server
             .service
             .now()
-            .isAfter(server.service.jobs().find(id).orElseThrow().requested().plusSeconds(ITEMS)));
+            .isAfter(
+                server.service.jobs().find(id).orElseThrow().job().requested().plusSeconds(ITEMS)));
     server.close();
     server = new BackupServer(folder, backend);
     List<KeyRange> ranges = Collections.synchronizedList(new ArrayList<>());

@@ -154,7 +154,7 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   }
 
   @Override
-  public JobHandler resume(Job job) {
+  public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new MigrationJobHandler(context, Target.of(job));
   }
 

@@ -42,7 +42,7 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
   }
 
   @Override
-  public JobHandler resume(Job job) {
+  public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new TriggerHandler(context, job, () -> wakeUp.accept(job.id()));
   }
 

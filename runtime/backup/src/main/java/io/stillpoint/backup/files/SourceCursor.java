@@ -21,14 +21,14 @@ public final class SourceCursor implements ItemSource.Items {
    * @param items the number of all items before the position
    * @param bytes their DynamoDB size, or what their parts have reported instead
    * @param errors the number of invalid items and files that were skipped before the position
-   * @param firstError describes the first of those, or is empty
+   * @param firstError describes the first of those, or is null
    */
   public record Checkpoint(
-      int parts, long offset, long items, long bytes, long errors, String firstError) {
+      int parts, long offset, long items, long bytes, long errors, @Nullable String firstError) {
     public static final Checkpoint START = new Checkpoint(0, 0, 0, 0);
 
     public Checkpoint(int parts, long offset, long items, long bytes) {
-      this(parts, offset, items, bytes, 0, "");
+      this(parts, offset, items, bytes, 0, null);
     }
   }
 
@@ -46,7 +46,7 @@ public final class SourceCursor implements ItemSource.Items {
   /** The DynamoDB size of the items that have been read from the current part. */
   private long partBytes;
 
-  private String firstError;
+  private @Nullable String firstError;
 
   /** The number of items that {@link #seek} has yet to pass. */
   private long toSkip;

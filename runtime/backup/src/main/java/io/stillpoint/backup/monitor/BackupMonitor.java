@@ -4,12 +4,13 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupCatalog;
 import io.stillpoint.backup.BackupJob;
+import io.stillpoint.backup.BackupQueue;
 import io.stillpoint.backup.BackupService;
-import io.stillpoint.backup.JobStatus;
 import io.stillpoint.backup.config.Schedule;
 import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -116,21 +117,21 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
 
   /** Describes the tables whose last job of a kind has failed. */
   static List<String> failures(BackupService service, FeatureHost host, BackupJob.Kind kind) {
-    Map<TableId, BackupJob> latest = new HashMap<>();
+    Map<TableId, BackupQueue.Entry> latest = new HashMap<>();
     service.jobs().all().stream()
-        .filter(job -> job.kind() == kind && job.status().isFinished())
-        .forEach(job -> latest.put(job.table().id(), job));
+        .filter(entry -> entry.job().kind() == kind && entry.report().hasEnded())
+        .forEach(entry -> latest.put(entry.job().table().id(), entry));
     return host.registrations().stream()
         .map(row -> latest.get(row.table()))
-        .filter(job -> job != null && job.status().state() == JobStatus.State.FAILED)
+        .filter(entry -> entry != null && entry.report().endedAs(Stage.FAILED))
         .map(
-            job ->
+            entry ->
                 (kind == BackupJob.Kind.BACKUP
                         ? "The last backup of '"
                         : "The last verification of '")
-                    + job.table().name()
+                    + entry.job().table().name()
                     + "' failed: "
-                    + job.status().problem().operatorText())
+                    + entry.report().problem().operatorText())
         .toList();
   }
 }

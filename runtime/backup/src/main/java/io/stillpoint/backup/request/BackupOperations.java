@@ -7,9 +7,11 @@ import io.stillpoint.backup.BackupCatalog.Backup;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupQueue;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
@@ -309,13 +311,13 @@ public final class BackupOperations {
               String reason =
                   transfers
                       .find(caller, arn, Kind.BACKUP)
-                      .map(job -> job.status().problem().clientText())
+                      .map(BackupQueue.Entry::report)
+                      .map(report -> report.stopReason().orElse(report.problem()))
+                      .filter(Problem::exists)
+                      .map(problem -> ". The backup failed: " + problem.clientText())
                       .orElse("");
               return new ServiceException(
-                  ErrorType.BACKUP_NOT_FOUND,
-                  "Backup not found: "
-                      + arn.text()
-                      + (reason.isEmpty() ? "" : ". The backup failed: " + reason));
+                  ErrorType.BACKUP_NOT_FOUND, "Backup not found: " + arn.text() + reason);
             });
   }
 

@@ -4,14 +4,17 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.BackupJob;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.backup.BackupQueue.Entry;
 import io.stillpoint.backup.BackupService;
-import io.stillpoint.backup.JobStatus;
 import io.stillpoint.backup.files.AmazonManifests;
 import io.stillpoint.backup.files.Digests;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
+import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.JobReport.Outcome;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
@@ -34,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -139,14 +143,14 @@ final class TransferOperations {
   }
 
   /** Starts a job, or returns the job that an earlier request with the same token started. */
-  private BackupJob startOnce(
+  private Entry startOnce(
       BackupJob job,
       @Nullable String token,
       Json.Obj request,
       ErrorType conflict,
       UnaryOperator<BackupJob> start) {
     if (token == null) {
-      return start.apply(job);
+      return service.jobs().asSubmitted(start.apply(job));
     }
     String account = job.table().account();
     String digest =
@@ -157,19 +161,24 @@ final class TransferOperations {
           "A request with this ClientToken is in progress. Send the request again.");
     }
     try {
-      BackupJob started =
+      Entry started =
           service.jobs().all().stream()
               .filter(
                   other ->
-                      other.kind() == job.kind()
-                          && other.table().account().equals(account)
-                          && token.equals(other.get(Parameter.TOKEN)))
-              .filter(other -> other.status().updated().plus(TOKEN_LIFETIME).isAfter(service.now()))
+                      other.job().kind() == job.kind()
+                          && other.job().table().account().equals(account)
+                          && token.equals(other.job().get(Parameter.TOKEN)))
+              .filter(other -> !other.report().endedBefore(service.now().minus(TOKEN_LIFETIME)))
               .findAny()
               .orElseGet(
                   () ->
-                      start.apply(job.with(Parameter.TOKEN, token).with(Parameter.DIGEST, digest)));
-      if (!digest.equals(started.get(Parameter.DIGEST))) {
+                      service
+                          .jobs()
+                          .asSubmitted(
+                              start.apply(
+                                  job.with(Parameter.TOKEN, token)
+                                      .with(Parameter.DIGEST, digest))));
+      if (!digest.equals(started.job().get(Parameter.DIGEST))) {
         throw new ServiceException(
             conflict, "The ClientToken was already used with different parameters");
       }
@@ -180,15 +189,15 @@ final class TransferOperations {
   }
 
   /** Finds a job of the caller's account whose ARN matches in every part. */
-  Optional<BackupJob> find(Caller caller, ResourceArn arn, Kind kind) {
+  Optional<Entry> find(Caller caller, ResourceArn arn, Kind kind) {
     return service
         .jobs()
         .find(arn.id())
         .filter(
-            job ->
-                job.kind() == kind
-                    && job.table().account().equals(caller.account())
-                    && job.arn().equals(arn.text()));
+            entry ->
+                entry.job().kind() == kind
+                    && entry.job().table().account().equals(caller.account())
+                    && entry.job().arn().equals(arn.text()));
   }
 
   private Operation describing(Kind kind, String noun, ErrorType notFound) {
@@ -212,15 +221,17 @@ final class TransferOperations {
       return Call.control(
           List.of(),
           (deadline, memory) -> {
-            List<BackupJob> jobs =
+            Predicate<BackupJob> listed =
+                job ->
+                    job.kind() == kind
+                        && job.get(Parameter.BUCKET) != null
+                        && caller.maySee(job.table().account(), job.table().name())
+                        && query.selectsBackward(job.table(), job.id());
+            List<Entry> jobs =
                 service.jobs().all().stream()
-                    .filter(
-                        job ->
-                            job.kind() == kind
-                                && job.get(Parameter.BUCKET) != null
-                                && caller.maySee(job.table().account(), job.table().name())
-                                && query.selectsBackward(job.table(), job.id()))
-                    .sorted(Comparator.comparing(BackupJob::id).reversed())
+                    .filter(entry -> listed.test(entry.job()))
+                    .sorted(
+                        Comparator.comparing(entry -> entry.job().id(), Comparator.reverseOrder()))
                     .toList();
             JsonWriter out = new JsonWriter().object().name(resultMember).array();
             jobs.stream()
@@ -230,7 +241,9 @@ final class TransferOperations {
                 .member(
                     "NextToken",
                     jobs.size() > query.limit()
-                        ? "0".repeat(NEXT_TOKEN_LENGTH) + "/" + jobs.get(query.limit() - 1).id()
+                        ? "0".repeat(NEXT_TOKEN_LENGTH)
+                            + "/"
+                            + jobs.get(query.limit() - 1).job().id()
                         : null)
                 .endObject()
                 .toBytes();
@@ -238,17 +251,19 @@ final class TransferOperations {
     };
   }
 
-  private static JsonWriter writeSummary(JsonWriter out, BackupJob job) {
+  private static JsonWriter writeSummary(JsonWriter out, Entry entry) {
+    BackupJob job = entry.job();
+    JobReport report = entry.report();
     String state =
-        switch (job.status().state()) {
-          case RUNNING, STOPPING -> "IN_PROGRESS";
+        switch (report.outcome().map(Outcome::stage).orElse(Stage.RUNNING)) {
+          case QUEUED, RUNNING, CONTINUOUS, HALTED -> "IN_PROGRESS";
           case COMPLETED -> "COMPLETED";
           case FAILED -> "FAILED";
           case CANCELED -> job.kind() == Kind.IMPORT ? "CANCELLED" : "FAILED";
         };
     out.member("TableArn", job.tableArn())
         .time("StartTime", job.requested())
-        .time("EndTime", job.status().isFinished() ? job.status().updated() : null);
+        .time("EndTime", report.outcome().map(Outcome::time).orElse(null));
     if (job.kind() == Kind.EXPORT) {
       return out.member("ExportArn", job.arn())
           .member("ExportStatus", state)
@@ -265,63 +280,64 @@ final class TransferOperations {
         .member("ImportStatus", state);
   }
 
-  private Bytes describe(BackupJob job) {
+  private Bytes describe(Entry entry) {
     JsonWriter out = new JsonWriter().object();
-    if (job.kind() == Kind.EXPORT) {
-      writeExport(out.name("ExportDescription").object(), job);
+    if (entry.job().kind() == Kind.EXPORT) {
+      writeExport(out.name("ExportDescription").object(), entry);
     } else {
-      writeImport(out.name("ImportTableDescription").object(), job);
+      writeImport(out.name("ImportTableDescription").object(), entry);
     }
     return out.endObject().endObject().toBytes();
   }
 
-  private static void writeExport(JsonWriter out, BackupJob job) {
-    JobStatus.Activity activity = job.status().activity();
-    String requestedTime = job.get(Parameter.TIME);
-    writeCommonMembers(out, job, "ExportFailed");
+  private static void writeExport(JsonWriter out, Entry entry) {
+    BackupJob job = entry.job();
+    JobReport report = entry.report();
+    writeCommonMembers(out, entry, "ExportFailed");
     out.member("S3Bucket", job.get(Parameter.BUCKET))
         .member("S3Prefix", job.get(Parameter.PREFIX))
         .member("ExportFormat", job.outputFormat().name())
-        .time(
-            "ExportTime",
-            requestedTime == null ? activity.started() : Instant.parse(requestedTime));
-    if (job.status().state() == JobStatus.State.COMPLETED) {
+        .time("ExportTime", entry.exportTime());
+    if (report.endedAs(Stage.COMPLETED)) {
       out.member("ExportManifest", job.folder() + AmazonManifests.SUMMARY)
-          .member("ItemCount", activity.items())
-          .member("BilledSizeBytes", activity.bytes());
+          .member("ItemCount", report.progress().done())
+          .member("BilledSizeBytes", report.bytes());
     }
   }
 
-  private void writeImport(JsonWriter out, BackupJob job) {
-    JobStatus.Activity activity = job.status().activity();
-    long errors = job.status().checkpoint().errors();
+  private void writeImport(JsonWriter out, Entry entry) {
+    BackupJob job = entry.job();
+    JobReport report = entry.report();
+    long errors = entry.importErrors();
     // An import that skipped invalid items fails, but keeps its table. Other failures leave none.
-    boolean skippedItems = job.status().problem().code() == Problem.Code.INVALID_ITEMS;
-    boolean leftNoTable = hasFailed(job) && !skippedItems;
-    writeCommonMembers(out, job, skippedItems ? "ItemValidationError" : "ImportFailed");
+    boolean skippedItems = report.problem().code() == Problem.Code.INVALID_ITEMS;
+    boolean leftNoTable = hasFailed(report) && !skippedItems;
+    writeCommonMembers(out, entry, skippedItems ? "ItemValidationError" : "ImportFailed");
     out.members(
             Map.of(
                 "TableCreationParameters",
                 TableSchema.withEncryption(tables.describe(job.table()))))
-        .member("ProcessedItemCount", activity.items() + errors)
-        .member("ProcessedSizeBytes", activity.bytes())
-        .member("ImportedItemCount", leftNoTable ? 0 : activity.items())
+        .member("ProcessedItemCount", report.progress().done() + errors)
+        .member("ProcessedSizeBytes", report.bytes())
+        .member("ImportedItemCount", leftNoTable ? 0 : report.progress().done())
         .member("ErrorCount", errors);
   }
 
   /** Writes what both descriptions begin with. The code appears only if the job has failed. */
-  private static void writeCommonMembers(JsonWriter out, BackupJob job, String failureCode) {
-    writeSummary(out, job)
+  private static void writeCommonMembers(JsonWriter out, Entry entry, String failureCode) {
+    BackupJob job = entry.job();
+    JobReport report = entry.report();
+    writeSummary(out, entry)
         .member("TableId", job.table().id().toString())
         .member("ClientToken", job.get(Parameter.TOKEN));
-    if (hasFailed(job)) {
+    if (hasFailed(report)) {
       out.member("FailureCode", failureCode)
-          .member("FailureMessage", job.status().problem().clientText());
+          .member("FailureMessage", report.problem().clientText());
     }
   }
 
   /** A canceled job counts as failed. */
-  private static boolean hasFailed(BackupJob job) {
-    return job.status().isFinished() && job.status().state() != JobStatus.State.COMPLETED;
+  private static boolean hasFailed(JobReport report) {
+    return report.hasEnded() && !report.endedAs(Stage.COMPLETED);
   }
 }

@@ -240,7 +240,7 @@ public final class Seeder implements Seeds {
   public boolean hasLastingState() {
     return run(
         () ->
-            service.jobs().all().stream().anyMatch(job -> !isLocalImport(job))
+            service.jobs().all().stream().anyMatch(entry -> !isLocalImport(entry.job()))
                 || !service.continuous().status().isEmpty()
                 || !service.stores().store().folders("").isEmpty());
   }

@@ -33,10 +33,7 @@ final class BackupMutants {
                 "publishes a backup without owning the job",
                 TESTS + "BackupJobTest#formerOwnerCannotPublish",
                 "COORD-4/manifest")
-            .edit(
-                "backup/BackupFolder.java",
-                "new PinnedRevision(JobRecords.COLLECTION, job.id(), revision)",
-                ""),
+            .edit("backup/BackupFolder.java", "Optional.of(token)", "Optional.empty()"),
         Mutant.ofEngine(
                 "completes a backup whose snapshot ended early",
                 TESTS + "TruncatedSnapshotTest#failsBackup",

@@ -37,7 +37,7 @@ record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind
   }
 
   @Override
-  public JobHandler resume(Job job) {
+  public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new RolloutHandler(store, jars, job.id());
   }
 

@@ -4,18 +4,27 @@ import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.FencingToken;
+import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.coordination.JobQueue.ClaimStatus;
 import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.job.JobHandler.Step;
+import io.stillpoint.engine.job.JobReport.Outcome;
+import io.stillpoint.engine.request.FeatureException;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Drives a job that this server has claimed.
@@ -23,12 +32,15 @@ import org.slf4j.LoggerFactory;
  * <p>Each run performs one action (execute a step, save progress or complete the job) and then
  * schedules the next run, so runs never overlap. Saving progress also renews the lease and checks
  * the fencing token.
+ *
+ * <p>A reason to stop is saved before the handler removes anything, and an outcome before it enters
+ * the history. A former owner can therefore do neither.
  */
 final class ClaimedJob implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimedJob.class);
-  private static final Bytes CANCELED_RESULT = Bytes.utf8("cancelled");
 
   private final JobRunner runner;
+  private final JobKind kind;
   private final Claim claim;
   private final JobHandler handler;
   private JobProgress progress;
@@ -42,11 +54,16 @@ final class ClaimedJob implements Runnable {
   /** How long the job yields to requests after the next save. */
   private Duration rest = Duration.ZERO;
 
-  /** The result to complete the job with; null until it is done or canceled. */
+  /** The result to complete the job with; null until it is done. */
   private @Nullable Bytes result;
 
   /** Whether a step has failed. The handler may then be inconsistent, so it runs no more steps. */
   private boolean failed;
+
+  /**
+   * The reason with which the last step was asked to stop the job, or null for an ordinary step.
+   */
+  private @Nullable Problem stopReason;
 
   /** Whether the failure was a {@link JobDeclinedException}. */
   private boolean declined;
@@ -77,14 +94,74 @@ final class ClaimedJob implements Runnable {
     }
   }
 
-  ClaimedJob(JobRunner runner, Claim claim, JobHandler handler) {
+  /** Ends a step whose job was taken over or canceled. */
+  private static final class StepAbortedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final class CurrentAttempt implements JobHandler.Attempt {
+    @Override
+    public FencingToken token() {
+      return claim.token();
+    }
+
+    @Override
+    public Bytes checkpoint() {
+      return progress.checkpoint();
+    }
+
+    @Override
+    public JobHandler.Work work() {
+      return progress.effort().work();
+    }
+
+    @Override
+    public void save(Step interim) {
+      record(interim);
+      abortUnless(() -> storeProgress() == ClaimStatus.HELD);
+    }
+
+    @Override
+    public void confirm() {
+      // Only the token decides. The read saves a write in the usual case.
+      abortUnless(() -> isUnchallenged() || storeProgress() == ClaimStatus.HELD);
+    }
+
+    private boolean isUnchallenged() {
+      try (Lease<CoordinationStore> store = runner.leaseStore()) {
+        return store
+            .service()
+            .jobs()
+            .find(id(), JobRunner.defaultDeadline())
+            .filter(job -> job.state() == Job.State.CLAIMED && !job.cancelled())
+            .filter(
+                job ->
+                    job.generation() == token().generation() && job.owner().equals(token().owner()))
+            .isPresent();
+      }
+    }
+
+    private void abortUnless(BooleanSupplier held) {
+      try {
+        if (!held.getAsBoolean()) {
+          throw new StepAbortedException();
+        }
+      } catch (StorageException | ServiceException e) {
+        // Whatever is wrong with the metadata store, it is no reason to give up the job.
+        throw new TransientException(Throwables.message(e), e);
+      }
+    }
+  }
+
+  ClaimedJob(JobRunner runner, JobKind kind, Claim claim) {
     this.runner = runner;
+    this.kind = kind;
     this.claim = claim;
-    this.handler = handler;
     this.renewal = runner.nextRenewal();
     this.progress = JobProgress.of(claim.job()).claimedAt(runner.clock().instant());
     this.countedUntil = runner.clock().nanoTime();
-    this.result = claim.job().cancelled() ? CANCELED_RESULT : null;
+    this.result = progress.outcome() == null ? null : Bytes.EMPTY;
+    this.handler = kind.resume(progress.forHandler(claim.job()), new CurrentAttempt());
   }
 
   String id() {
@@ -106,24 +183,31 @@ final class ClaimedJob implements Runnable {
     try {
       if (failed) {
         next = releaseForRetry();
+      } else if (!saved) {
+        next = save();
       } else if (result != null) {
         next = complete();
-      } else if (saved) {
-        next = step();
       } else {
-        next = save();
+        next = step();
       }
-    } catch (StorageException | ServiceException e) {
-      LOG.info("Job {} will be retried: {}", id(), e.getMessage());
-      next = handleFailure(stepping, Throwables.message(e));
+    } catch (StepAbortedException e) {
+      // The next save drops a job that was taken over, and stops one that was canceled.
+      saved = false;
+      next = Duration.ZERO;
+    } catch (StorageException | ServiceException | FeatureException e) {
+      LOG.info("An attempt of job {} has failed: {}", id(), e.getMessage());
+      next = handleFailure(stepping, e, Throwables.message(e));
     } catch (JobDeclinedException e) {
       LOG.info("Job {} is left to other servers: {}", id(), e.getMessage());
       declined = true;
-      next = handleFailure(stepping, Throwables.message(e));
+      progress = progress.withAttempts(Math.max(0, progress.counts().attempts() - 1));
+      next = handleFailure(stepping, e, Throwables.message(e));
     } catch (RuntimeException | Error e) {
       // Also catch Error: without another run, the job would stall and keep its slot forever.
-      LOG.error("Job {} failed unexpectedly", id(), e);
-      next = handleFailure(stepping, "The job failed: " + e);
+      LOG.atLevel(runner.isStopping() ? Level.DEBUG : Level.ERROR)
+          .setCause(e)
+          .log("Job {} failed unexpectedly", id());
+      next = handleFailure(stepping, e, "The job failed: " + e);
     }
     if (next != null) {
       scheduleRun(next);
@@ -152,27 +236,26 @@ final class ClaimedJob implements Runnable {
   /** Executes one step and returns the delay before the next run. */
   private Duration step() {
     long start = runner.clock().nanoTime();
-    JobHandler.Step step = handler.step();
+    stopReason = progress.stopReason();
+    Step step = stopReason == null ? handler.step() : handler.stop(stopReason);
     boolean wasBlocked = blocked;
     Problem earlierProblem = progress.problem();
-    blocked = step instanceof JobHandler.Step.Blocked || step instanceof JobHandler.Step.Queued;
+    blocked = step instanceof Step.Blocked || step instanceof Step.Queued;
+    record(step);
     Duration delay = Duration.ZERO;
-    if (step instanceof JobHandler.Step.Throttled throttled) {
+    if (step instanceof Step.Throttled throttled) {
       delay = renewLeaseIfDue(throttled.delay());
-    } else if (step instanceof JobHandler.Step.Queued queued) {
-      // Waiting for a turn counts as an advance, so that the job is not reported as stalled.
-      advanceTo(progress.checkpoint());
-      progress = progress.withProblem(handler.problem());
-      // Time in a queue would distort the rate.
-      countedUntil = runner.clock().nanoTime();
+    } else if (step instanceof Step.Queued queued) {
       delay = renewLeaseIfDue(queued.delay());
-    } else if (step instanceof JobHandler.Step.Blocked waiting) {
-      record(waiting.progress());
+    } else if (step instanceof Step.Blocked waiting) {
       delay = renewLeaseIfDue(waiting.delay());
-    } else if (step instanceof JobHandler.Step.Done done) {
+    } else if (step instanceof Step.Done done) {
       result = done.result();
-    } else if (step instanceof JobHandler.Step.More more) {
-      record(more.progress());
+    } else if (step instanceof Step.Stop stop) {
+      stop(stop.reason());
+    } else if (step instanceof Step.Ended ended) {
+      end(ended.stage(), ended.problem());
+    } else {
       rest = runner.restAfter(Duration.ofNanos(runner.clock().nanoTime() - start), handler);
       saved = false;
     }
@@ -185,21 +268,43 @@ final class ClaimedJob implements Runnable {
     return delay;
   }
 
-  private void record(Bytes checkpoint) {
-    if (!checkpoint.equals(progress.checkpoint())) {
-      advanceTo(checkpoint);
+  /** Adds what a step has achieved to the progress. */
+  private void record(Step step) {
+    long advances = progress.counts().advances();
+    if (step instanceof Step.Queued) {
+      progress = progress.queued().withProblem(handler.problem());
+      // Time in a queue would distort the rate.
+      countedUntil = runner.clock().nanoTime();
+    } else if (step instanceof Step.Blocked waiting) {
+      recordWork(progress.reached(waiting.progress()));
+    } else if (step instanceof Step.More more) {
+      recordWork(progress.reached(more.progress()));
+    } else if (step instanceof Step.Repeatable repeatable) {
+      recordWork(progress.repeated(repeatable.progress(), repeatable.distance()));
     }
+    if (progress.counts().advances() > advances) {
+      runner.onAdvanced(id());
+    }
+  }
+
+  private void recordWork(JobProgress next) {
     long now = runner.clock().nanoTime();
     progress =
-        progress
-            .withWork(handler.work(), Duration.ofNanos(now - countedUntil))
+        next.withWork(handler.work(), Duration.ofNanos(now - countedUntil))
             .withProblem(handler.problem());
     countedUntil = now;
   }
 
-  private void advanceTo(Bytes checkpoint) {
-    progress = progress.advancedTo(checkpoint);
-    runner.onAdvanced(id());
+  private void stop(Problem reason) {
+    progress = progress.stopped(JobProgress.storable(reason));
+    saved = false;
+  }
+
+  private void end(Stage stage, Problem problem) {
+    progress =
+        progress.ended(new Outcome(stage, JobProgress.storable(problem), runner.clock().instant()));
+    result = Bytes.EMPTY;
+    saved = false;
   }
 
   /** Makes the next run a save if the renewal is due. Returns {@code delay}. */
@@ -208,8 +313,8 @@ final class ClaimedJob implements Runnable {
     return delay;
   }
 
-  /** Saves progress. Returns the delay before the next run, or null if the job was lost. */
-  private @Nullable Duration save() {
+  /** Stores the progress under the token, which renews the lease and reveals a cancellation. */
+  private ClaimStatus storeProgress() {
     ClaimStatus ownership;
     try (Lease<CoordinationStore> store = runner.leaseStore()) {
       ownership =
@@ -219,6 +324,15 @@ final class ClaimedJob implements Runnable {
               .checkpoint(
                   claim.token(), progress.encode(), runner.lease(), JobRunner.defaultDeadline());
     }
+    if (ownership == ClaimStatus.CANCELLED) {
+      progress = progress.stopped(JobProgress.CANCELED);
+    }
+    return ownership;
+  }
+
+  /** Saves progress. Returns the delay before the next run, or null if the job was lost. */
+  private @Nullable Duration save() {
+    ClaimStatus ownership = storeProgress();
     if (ownership == ClaimStatus.FENCED) {
       LOG.info("Job {} was taken over or completed by another server", id());
       runner.onFinished(this);
@@ -226,9 +340,7 @@ final class ClaimedJob implements Runnable {
     }
     saved = true;
     renewal = runner.nextRenewal();
-    if (ownership == ClaimStatus.CANCELLED) {
-      result = CANCELED_RESULT;
-    }
+
     Duration delay = rest;
     rest = Duration.ZERO;
     return delay;
@@ -236,6 +348,11 @@ final class ClaimedJob implements Runnable {
 
   /** Stores the result. Returns null, because no further run is needed. */
   private @Nullable Duration complete() {
+    Outcome outcome = progress.outcome();
+    if (outcome != null) {
+      runner.store().remember(claim.job(), progress);
+      handler.onEnded(outcome);
+    }
     try (Lease<CoordinationStore> store = runner.leaseStore()) {
       if (!store
           .service()
@@ -277,24 +394,56 @@ final class ClaimedJob implements Runnable {
   }
 
   /**
-   * Releases the job after a failed step, or retries a failed save or completion.
+   * Releases or stops the job after a failed step, or retries a failed save or completion.
    *
    * @return the delay before the next run, or null if this server no longer holds the job
    */
-  private @Nullable Duration handleFailure(boolean stepping, String reason) {
-
+  private @Nullable Duration handleFailure(boolean stepping, Throwable failure, String cause) {
     if (!stepping) {
       return JobRunner.RETRY_DELAY;
     }
-    failed = true;
     if (!runner.isStopping()) {
-      progress = progress.withProblem(Problem.forOperator(Problem.Code.FAILURE, reason));
+      Problem problem =
+          declined
+              ? Problem.forOperator(Problem.Code.FAILURE, cause)
+              : kind.problemOf(failure, cause);
+      if (!declined && !kind.retries(failure, progress.counts().attempts()) && giveUp(problem)) {
+        return Duration.ZERO;
+      }
+      progress = progress.withProblem(problem);
     }
+    failed = true;
     try {
       return releaseForRetry();
     } catch (StorageException | ServiceException e) {
       return JobRunner.RETRY_DELAY;
     }
+  }
+
+  /**
+   * Stops a running job, or ends one that cannot remove its partial work. Returns false, so that
+   * the job is retried, if the metadata store accepts no write. That may be why the step has
+   * failed.
+   */
+  private boolean giveUp(Problem problem) {
+    Problem first = stopReason;
+    try {
+      storeProgress();
+    } catch (StorageException | ServiceException e) {
+      return false;
+    }
+    if (first == null) {
+      stop(problem);
+    } else {
+      String remark = " Partial work may remain: ";
+      end(
+          Stage.FAILED,
+          new Problem(
+              Problem.Code.FAILURE,
+              first.clientText() + remark + problem.clientText(),
+              first.operatorText() + remark + problem.operatorText()));
+    }
+    return true;
   }
 
   /** Saves the failure and returns the job to the queue. Returns null, as no run follows. */

@@ -121,6 +121,10 @@ public final class JobAdmin implements Jobs, MetricSource {
     }
     // Read second, so that a job which ends meanwhile is not missed.
     Instant since = monitor.registry().clock().instant().minus(JobMonitor.HISTORY);
+    monitor.store(kind.queue()).history().stream()
+        .filter(ended -> !ended.endedBefore(since))
+        .map(ended -> summarize(kind, ended))
+        .forEach(job -> byId.put(job.id(), job));
     for (JobDescription ended : kind.history(since)) {
       JobSummary job = ended.summarize();
       byId.put(job.id(), job);
@@ -155,7 +159,11 @@ public final class JobAdmin implements Jobs, MetricSource {
                         "Unfinished jobs and those that ended in the last day",
                         labels,
                         group.size())));
-    long waiting = jobs.stream().filter(job -> !job.finished() && !job.problem().isEmpty()).count();
+    long waiting =
+        jobs.stream()
+            .filter(
+                job -> !job.finished() && (job.stalled() || job.problemCode() != Problem.Code.NONE))
+            .count();
     metrics.add(
         new Metric(
             "jobs_with_problems",

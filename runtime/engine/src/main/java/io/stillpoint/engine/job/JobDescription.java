@@ -13,6 +13,7 @@ import io.stillpoint.engine.admin.Progress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,11 @@ public final class JobDescription {
   private long bytes;
   private Problem problem = Problem.NONE;
   private List<JobAction> actions = List.of();
+
+  private enum RunnerState implements JobState {
+    /** The job has failed or was canceled, and is removing its partial work. */
+    STOPPING
+  }
 
   /** Begins a description. {@link JobSummary} explains the values. */
   public JobDescription(String kind, String title, JobState state) {
@@ -71,7 +77,7 @@ public final class JobDescription {
     return this;
   }
 
-  /** Sets the allowed actions. They do not apply once the job has finished. */
+  /** Sets the allowed actions. They do not apply once the job is stopping or has finished. */
   public JobDescription actions(List<JobAction> actions) {
     this.actions = actions;
     return this;
@@ -79,10 +85,16 @@ public final class JobDescription {
 
   /** Completes the description of a job in a queue. */
   JobSummary summarize(JobReport report) {
-    JobState current = stateOf(report.job());
+    JobState current = stateOf(report);
     boolean finished = current.stage().isFinished();
     boolean stalled = !finished && report.isStalled();
     Progress latest = requireNonNullElse(progress, report.progress());
+    Problem known =
+        report
+            .outcome()
+            .map(JobReport.Outcome::problem)
+            .or(() -> finished ? Optional.empty() : report.stopReason())
+            .orElse(problem);
     return new JobSummary(
         requireNonNullElse(id, report.job().id()),
         kind,
@@ -92,11 +104,11 @@ public final class JobDescription {
         current,
         stalled,
         stalled ? withoutRate(latest) : shown(latest, current),
-        bytes,
+        progress == null ? report.bytes() : bytes,
         requireNonNullElse(startedAt, report.startedAt()),
-        finished ? problem.operatorText() : report.explain(problem.operatorText()),
-        finished || problem.exists() ? problem.code() : report.problem().code(),
-        finished ? List.of() : actions);
+        finished ? known.operatorText() : report.explain(known.operatorText()),
+        finished || known.exists() ? known.code() : report.problem().code(),
+        finished || !report.isRunning() ? List.of() : actions);
   }
 
   /** Completes the description of a job that has no entry in a queue. */
@@ -117,10 +129,17 @@ public final class JobDescription {
         List.of());
   }
 
-  /** Lets the queue say that a job has not begun or has ended, unless the kind knows more. */
-  private JobState stateOf(Job job) {
-    if (job.state() == Job.State.DONE && !state.stage().isFinished()) {
+  /** Lets the runner say that a job has not begun, is stopping or has ended. */
+  private JobState stateOf(JobReport report) {
+    Job job = report.job();
+    if (report.hasEnded()) {
+      return report.outcome().orElseThrow().stage();
+    } else if (state.stage().isFinished()) {
+      return state;
+    } else if (job.state() == Job.State.DONE) {
       return job.cancelled() ? Stage.CANCELED : Stage.COMPLETED;
+    } else if (report.stopReason().isPresent()) {
+      return RunnerState.STOPPING;
     }
     return job.generation() == 0 && state.stage() == Stage.RUNNING ? Stage.QUEUED : state;
   }

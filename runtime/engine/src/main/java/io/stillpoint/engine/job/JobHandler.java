@@ -1,6 +1,8 @@
 package io.stillpoint.engine.job;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.FencingToken;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -17,12 +19,28 @@ public interface JobHandler {
   /**
    * Performs at most a few seconds of work. After a step that returns {@link Step.More}, the runner
    * confirms that it still owns the job before it calls again. If a step throws, the runner
-   * releases the job for a later retry, which uses a new handler.
+   * releases the job for a later retry, which uses a new handler, or else stops it; see {@link
+   * JobKind#retries}.
    *
    * @throws io.stillpoint.protocol.error.ServiceException if an instance is unavailable
    * @throws io.stillpoint.api.error.StorageException if a backend call fails
    */
   Step step();
+
+  /**
+   * Removes the partial work of a job that was canceled or has failed for good. Once the reason is
+   * stored, every owner calls this method in place of {@link #step}, even on a handler whose step
+   * has thrown. By default, nothing is undone.
+   */
+  default Step stop(Problem reason) {
+    return new Step.Done(Bytes.utf8("cancelled"));
+  }
+
+  /**
+   * Deletes what only an unfinished job needs. The runner calls it at least once after it has
+   * stored the outcome of {@link Step.Ended}.
+   */
+  default void onEnded(JobReport.Outcome outcome) {}
 
   /** Returns what held up the last step although it did not throw, or {@link Problem#NONE}. */
   default Problem problem() {
@@ -55,8 +73,35 @@ public interface JobHandler {
    * An amount of work, usually in items.
    *
    * @param total the estimated amount of the whole phase, or 0 if unknown
+   * @param bytes the DynamoDB size of what is done, or 0 if it is not measured
    */
-  record Work(long done, long total) {}
+  record Work(long done, long total, long bytes) {
+    public Work(long done, long total) {
+      this(done, total, 0);
+    }
+  }
+
+  /**
+   * The claim under which a handler works. If the job was taken over or canceled, {@link #save} and
+   * {@link #confirm} end the step with an exception, which the handler must let pass. Call them
+   * only on the thread of {@link JobHandler#step}.
+   */
+  interface Attempt {
+    /** Returns the token that fences this attempt's publications. */
+    FencingToken token();
+
+    /** Returns the latest checkpoint of any attempt; empty if there is none. */
+    Bytes checkpoint();
+
+    /** Returns what was reported with that checkpoint. */
+    Work work();
+
+    /** Stores an interim result now, as if the step had returned it. Blocks. */
+    void save(Step interim);
+
+    /** Checks with one read that the job is neither taken over nor canceled. Blocks. */
+    void confirm();
+  }
 
   /** The result of one step. */
   sealed interface Step {
@@ -66,6 +111,16 @@ public interface JobHandler {
      * @param progress the checkpoint from which any server can resume
      */
     record More(Bytes progress) implements Step {}
+
+    /**
+     * Like {@link More}, but another attempt would have to repeat the work, such as reading a
+     * snapshot. The step advances the job if no attempt has come so far, and during the first retry
+     * after that. A job that keeps starting over therefore stalls, and uses up its attempts.
+     *
+     * @param progress the checkpoint, whose change is no advance by itself
+     * @param distance how much such work this attempt has done, or 0 if it is not measured
+     */
+    record Repeatable(Bytes progress, long distance) implements Step {}
 
     /**
      * The job yields to other load on the backend.
@@ -97,5 +152,23 @@ public interface JobHandler {
      * @param result the value stored with the completed job
      */
     record Done(Bytes result) implements Step {}
+
+    /** The job must not go on. The runner stores the reason, and calls {@link JobHandler#stop}. */
+    record Stop(Problem reason) implements Step {}
+
+    /**
+     * Like {@link Done}, for a job whose outcome no other record shows. The runner keeps the job in
+     * its history for the {@linkplain JobKind#retention retention}.
+     *
+     * @param stage COMPLETED, FAILED or CANCELED
+     * @param problem why the job has not completed, a warning, or {@link Problem#NONE}
+     */
+    record Ended(Stage stage, Problem problem) implements Step {
+      /** Ends a job that has removed its partial work. */
+      public static Ended stopped(Problem reason) {
+        return new Ended(
+            reason.code() == Problem.Code.CANCELED ? Stage.CANCELED : Stage.FAILED, reason);
+      }
+    }
   }
 }

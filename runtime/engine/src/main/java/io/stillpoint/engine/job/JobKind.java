@@ -3,6 +3,8 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.Problem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -25,7 +27,31 @@ public interface JobKind {
    *
    * @throws IllegalArgumentException if the payload cannot be decoded
    */
-  JobHandler resume(Job job);
+  JobHandler resume(Job job, JobHandler.Attempt attempt);
+
+  /**
+   * Returns whether a job gets another attempt after a step has thrown. If not, the runner
+   * {@linkplain JobHandler#stop stops} it. By default, a job is retried forever.
+   *
+   * @param attempts the number of attempts that have begun since the job last got further
+   */
+  default boolean retries(Throwable failure, int attempts) {
+    return true;
+  }
+
+  /**
+   * Turns the failure of a step into the job's problem. By default, clients learn nothing.
+   *
+   * @param cause the full reason, which may name hosts and paths
+   */
+  default Problem problemOf(Throwable failure, String cause) {
+    return Problem.forOperator(Problem.Code.FAILURE, cause);
+  }
+
+  /** Returns how long the history keeps a job after {@link JobHandler.Step.Ended}. */
+  default Duration retention(Job job) {
+    return JobMonitor.HISTORY;
+  }
 
   /**
    * Describes a job for operators. The job may run on another server or have ended, so this method
@@ -34,7 +60,8 @@ public interface JobKind {
   JobDescription describe(JobReport report);
 
   /**
-   * Describes the jobs that finished after a time, if this kind keeps records of them. May block.
+   * Describes the jobs that finished after a time, if this kind keeps its own records of them. May
+   * block.
    */
   default List<JobDescription> history(Instant since) {
     return List.of();
@@ -46,8 +73,8 @@ public interface JobKind {
   }
 
   /**
-   * Stops a job whose description allows {@link JobAction#CANCEL}. By default, the runner ends the
-   * job after its current step, and nothing is undone. May block.
+   * Stops a job whose description allows {@link JobAction#CANCEL}. By default, the runner calls
+   * {@link JobHandler#stop} after the current step. May block.
    *
    * @return false if the job was no longer running
    */

@@ -4,16 +4,15 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +49,6 @@ public final class JobMonitor implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(JobMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
-  private static final int MAX_JOBS = 10_000;
 
   private final NameRegistry registry;
 
@@ -78,6 +76,10 @@ public final class JobMonitor implements AutoCloseable {
 
   NameRegistry registry() {
     return registry;
+  }
+
+  JobStore store(String queue) {
+    return new JobStore(new Metadata(registry), registry.clock(), queue);
   }
 
   void register(JobKind kind) {
@@ -152,10 +154,7 @@ public final class JobMonitor implements AutoCloseable {
   /** Reports the unfinished jobs of a queue, oldest first. */
   public List<JobReport> unfinished(String queue) {
     Set<String> ended = new HashSet<>(observationsOf(queue).keySet());
-    List<Job> jobs;
-    try (Lease<CoordinationStore> store = registry.lease()) {
-      jobs = store.service().jobs().unfinished(queue, MAX_JOBS, JobRunner.defaultDeadline());
-    }
+    List<Job> jobs = store(queue).entries();
     ended.removeAll(jobs.stream().map(Job::id).collect(Collectors.toSet()));
     ended.forEach(observationsOf(queue)::remove);
     return jobs.stream().map(this::observe).toList();
@@ -163,20 +162,21 @@ public final class JobMonitor implements AutoCloseable {
 
   /** Reports a job by its ID in the queue, even if it has ended. */
   Optional<JobReport> find(String queueId) {
+    Optional<Job> entry;
     try (Lease<CoordinationStore> store = registry.lease()) {
-      return store.service().jobs().find(queueId, JobRunner.defaultDeadline()).map(this::observe);
+      entry = store.service().jobs().find(queueId, JobRunner.defaultDeadline());
     }
+    // The entry of a withdrawn job only says that it was canceled.
+    return entry
+        .filter(Job::cancelled)
+        .flatMap(job -> store(job.queue()).findEnded(queueId))
+        .or(() -> entry.map(this::observe));
   }
 
   private JobReport observe(Job job) {
     JobProgress stored = JobProgress.of(job);
-    Instant startedAt = Objects.requireNonNullElse(stored.startedAt(), registry.clock().instant());
-    return new JobReport(
-        JobProgress.forHandler(job),
-        stored.work(),
-        startedAt,
-        idleTime(job, stored.advances()),
-        stored.problem());
+    return stored.report(
+        job, registry.clock().instant(), idleTime(job, stored.counts().advances()));
   }
 
   private Duration idleTime(Job job, long advances) {

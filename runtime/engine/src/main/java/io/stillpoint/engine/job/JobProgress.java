@@ -2,73 +2,174 @@ package io.stillpoint.engine.job;
 
 import static io.stillpoint.engine.codec.FieldType.BINARY;
 import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
+import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.job.JobHandler.Work;
+import io.stillpoint.engine.job.JobReport.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the runner stores as a job's {@linkplain Job#progress progress}, for the next owner and for
- * each server's {@link JobMonitor}.
+ * every server that reports on the job.
  *
  * @param checkpoint the handler's checkpoint
- * @param advances the number of steps that advanced the job or found that it was not its turn
- * @param problem the last failure or obstacle since then; only its operator's text is stored
- * @param work what the handler last reported, and the time that all owners have spent on it
- * @param startedAt when the job was first claimed, or null if no owner has stored that
+ * @param problem the last failure or obstacle since the job advanced
+ * @param stopReason why the job removes its partial work, or null if it has not been stopped
+ * @param outcome null until a step has returned {@link JobHandler.Step.Ended}
  */
 record JobProgress(
-    Bytes checkpoint, long advances, Problem problem, Progress work, @Nullable Instant startedAt) {
+    Bytes checkpoint,
+    Counts counts,
+    Problem problem,
+    Effort effort,
+    @Nullable Problem stopReason,
+    @Nullable Outcome outcome) {
+  static final Problem CANCELED = Problem.of(Problem.Code.CANCELED, "Canceled by job:cancel.");
+
   private static final int MAX_PROBLEM_LENGTH = 2_000;
 
-  private static final Layout<Problem> PROBLEM =
-      fields ->
-          Problem.forOperator(
-              fields.required("problemCode", FieldType.enumOf(Problem.Code.class), Problem::code),
-              fields
-                  .required("problem", BINARY, problem -> Bytes.utf8(problem.operatorText()))
-                  .utf8());
+  private static final JobProgress NEW =
+      new JobProgress(
+          Bytes.EMPTY,
+          new Counts(0, 0, 0),
+          Problem.NONE,
+          new Effort(new Work(0, 0), Duration.ZERO, null),
+          null,
+          null);
 
-  private static final Layout<Progress> WORK =
-      fields ->
-          new Progress(
-              fields.required("done", LONG, Progress::done),
-              fields.required("total", LONG, Progress::total),
-              Duration.ofMillis(
-                  fields.required("millis", LONG, work -> work.elapsed().toMillis())));
-
-  private static final RecordCodec<JobProgress> CODEC =
-      RecordCodec.json(
-          "job progress",
+  private static final FieldType<Problem> PROBLEM =
+      objectOf(
           fields ->
-              new JobProgress(
-                  fields.required("checkpoint", BINARY, JobProgress::checkpoint),
-                  fields.required("advances", LONG, JobProgress::advances),
-                  fields.inline(PROBLEM, JobProgress::problem),
-                  fields.inline(WORK, JobProgress::work),
-                  fields.optional("started", EPOCH_MILLIS, JobProgress::startedAt)));
+              new Problem(
+                  fields.required("code", enumOf(Problem.Code.class), Problem::code),
+                  fields.required("clientText", TEXT, Problem::clientText),
+                  fields.required("operatorText", TEXT, Problem::operatorText)));
 
+  private static final FieldType<Outcome> OUTCOME =
+      objectOf(
+          fields ->
+              new Outcome(
+                  fields.required("stage", enumOf(Stage.class), Outcome::stage),
+                  fields.required("problem", PROBLEM, Outcome::problem),
+                  fields.required("time", EPOCH_MILLIS, Outcome::time)));
+
+  static final Layout<JobProgress> LAYOUT =
+      fields ->
+          new JobProgress(
+              fields.required("checkpoint", BINARY, JobProgress::checkpoint),
+              fields.inline(Counts.LAYOUT, JobProgress::counts),
+              fields.required("problem", PROBLEM, JobProgress::problem),
+              fields.inline(Effort.LAYOUT, JobProgress::effort),
+              fields.optional("stopReason", PROBLEM, JobProgress::stopReason),
+              fields.optional("outcome", OUTCOME, JobProgress::outcome));
+
+  static final RecordCodec<JobProgress> CODEC = RecordCodec.json("job progress", LAYOUT);
+
+  /**
+   * Tells a job that gets somewhere from one that hangs or keeps starting over.
+   *
+   * @param advances the number of steps that advanced the job or found that it was not its turn
+   * @param attempts the number of claims since the job last got further than ever, or was stopped
+   * @param furthest the greatest {@link JobHandler.Step.Repeatable#distance} since the last step
+   *     whose work was kept
+   */
+  record Counts(long advances, int attempts, long furthest) {
+    private static final Layout<Counts> LAYOUT =
+        fields ->
+            new Counts(
+                fields.required("advances", LONG, Counts::advances),
+                fields.required("attempts", INT, Counts::attempts),
+                fields.required("furthest", LONG, Counts::furthest));
+  }
+
+  /**
+   * What the handler last reported.
+   *
+   * @param elapsed the time that all owners have spent on the current phase
+   * @param startedAt when the job was first claimed, or null if no owner has stored that
+   */
+  record Effort(Work work, Duration elapsed, @Nullable Instant startedAt) {
+    private static final Layout<Effort> LAYOUT =
+        fields ->
+            new Effort(
+                new Work(
+                    fields.required("done", LONG, effort -> effort.work().done()),
+                    fields.required("total", LONG, effort -> effort.work().total()),
+                    fields.required("bytes", LONG, effort -> effort.work().bytes())),
+                Duration.ofMillis(
+                    fields.required("millis", LONG, effort -> effort.elapsed().toMillis())),
+                fields.optional("started", EPOCH_MILLIS, Effort::startedAt));
+  }
+
+  /** Reads the progress of a queue's entry, including a cancellation that no owner has seen yet. */
   static JobProgress of(Job job) {
-    return job.progress().isEmpty()
-        ? new JobProgress(Bytes.EMPTY, 0, Problem.NONE, Progress.NONE, null)
-        : CODEC.decode(job.progress());
+    JobProgress stored = job.progress().isEmpty() ? NEW : CODEC.decode(job.progress());
+    return job.cancelled() ? stored.stopped(CANCELED) : stored;
   }
 
-  /** Returns this progress with a start time, unless it has one. */
+  /** Counts an attempt, and sets the start time unless there is one. */
   JobProgress claimedAt(Instant now) {
-    return startedAt != null ? this : new JobProgress(checkpoint, advances, problem, work, now);
+    Instant startedAt = Objects.requireNonNullElse(effort.startedAt(), now);
+    return with(new Effort(effort.work(), effort.elapsed(), startedAt))
+        .withAttempts(counts.attempts() + 1);
   }
 
-  JobProgress advancedTo(Bytes next) {
-    return new JobProgress(next, advances + 1, Problem.NONE, work, startedAt);
+  JobProgress withAttempts(int attempts) {
+    Counts next = new Counts(counts.advances(), attempts, counts.furthest());
+    return new JobProgress(checkpoint, next, problem, effort, stopReason, outcome);
+  }
+
+  /** Records a checkpoint, which advances the job if it is a new one. */
+  JobProgress reached(Bytes next) {
+    return next.equals(checkpoint) ? this : advanced(next, /* attempts= */ 0, /* furthest= */ 0);
+  }
+
+  /** Records a step by the rules of {@link JobHandler.Step.Repeatable}. */
+  JobProgress repeated(Bytes next, long distance) {
+    if (distance > counts.furthest()) {
+      return advanced(next, /* attempts= */ 0, distance);
+    }
+    return counts.attempts() <= 1
+        ? advanced(next, counts.attempts(), counts.furthest())
+        : new JobProgress(next, counts, problem, effort, stopReason, outcome);
+  }
+
+  /** Counts waiting for a turn as an advance, so that the job is not reported as stalled. */
+  JobProgress queued() {
+    return advanced(checkpoint, counts.attempts(), counts.furthest());
+  }
+
+  private JobProgress advanced(Bytes next, int attempts, long furthest) {
+    Counts raised = new Counts(counts.advances() + 1, attempts, furthest);
+    return new JobProgress(next, raised, Problem.NONE, effort, stopReason, outcome);
+  }
+
+  /** Makes the job remove its partial work, for which it gets a new count of attempts. */
+  JobProgress stopped(Problem reason) {
+    JobProgress next = new JobProgress(checkpoint, counts, problem, effort, reason, outcome);
+    return stopReason == null
+        ? next.advanced(checkpoint, /* attempts= */ 0, /* furthest= */ 0)
+        : next;
+  }
+
+  JobProgress ended(Outcome end) {
+    return new JobProgress(checkpoint, counts, Problem.NONE, effort, stopReason, end);
   }
 
   /**
@@ -76,11 +177,14 @@ record JobProgress(
    *
    * @param spent the time since the previous count
    */
-  JobProgress withWork(JobHandler.Work next, Duration spent) {
-    boolean samePhase = next.done() >= work.done();
-    Duration elapsed = samePhase ? work.elapsed().plus(spent) : spent;
-    return new JobProgress(
-        checkpoint, advances, problem, new Progress(next.done(), next.total(), elapsed), startedAt);
+  JobProgress withWork(Work next, Duration spent) {
+    boolean samePhase = next.done() > 0 && next.done() >= effort.work().done();
+    return with(
+        new Effort(next, samePhase ? effort.elapsed().plus(spent) : spent, effort.startedAt()));
+  }
+
+  private JobProgress with(Effort next) {
+    return new JobProgress(checkpoint, counts, problem, next, stopReason, outcome);
   }
 
   /**
@@ -90,15 +194,22 @@ record JobProgress(
     if (!next.exists() && problem.code() == Problem.Code.FAILURE) {
       return this;
     }
-    String text = next.operatorText();
-    Problem shortened =
-        Problem.forOperator(
-            next.code(), text.substring(0, Math.min(text.length(), MAX_PROBLEM_LENGTH)));
-    return new JobProgress(checkpoint, advances, shortened, work, startedAt);
+    return new JobProgress(checkpoint, counts, storable(next), effort, stopReason, outcome);
+  }
+
+  /** Shortens a problem's texts, and replaces unpaired surrogates, which no record can hold. */
+  static Problem storable(Problem problem) {
+    return new Problem(
+        problem.code(), storable(problem.clientText()), storable(problem.operatorText()));
+  }
+
+  private static String storable(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_PROBLEM_LENGTH))
+        .replaceAll("\\p{Cs}", "?");
   }
 
   /** Returns the job as its handler sees it, with the checkpoint as its progress. */
-  static Job forHandler(Job job) {
+  Job forHandler(Job job) {
     return new Job(
         job.id(),
         job.queue(),
@@ -106,9 +217,22 @@ record JobProgress(
         job.state(),
         job.generation(),
         job.owner(),
-        of(job).checkpoint(),
+        checkpoint,
         job.cancelled(),
         job.result());
+  }
+
+  JobReport report(Job job, Instant now, Duration idle) {
+    Work work = effort.work();
+    return new JobReport(
+        forHandler(job),
+        new Progress(work.done(), work.total(), effort.elapsed()),
+        work.bytes(),
+        Objects.requireNonNullElse(effort.startedAt(), now),
+        idle,
+        outcome == null ? problem : outcome.problem(),
+        outcome == null ? Optional.ofNullable(stopReason) : Optional.empty(),
+        Optional.ofNullable(outcome));
   }
 
   Bytes encode() {

@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * <p>The runner claims jobs when woken and every {@link #POLL_INTERVAL}. It executes each job in
  * steps, and between steps saves the progress and renews the lease under the job's fencing token.
  * If the token is rejected, another server has taken over and the runner drops the job. If a step
- * fails, the runner returns the job to the queue with a delay. The jobs of a crashed server become
- * claimable when their leases expire or the recovery epoch advances.
+ * fails, the runner returns the job to the queue with a delay, or stops it if its kind allows no
+ * retry. The jobs of a crashed server become claimable when their leases expire or the recovery
+ * epoch advances.
  *
  * <p>Thread-safe. Construction does not access a database.
  */
@@ -196,7 +197,7 @@ public final class JobRunner implements AutoCloseable {
     return claimed.size() >= kind.maxActiveJobs();
   }
 
-  /** Deletes jobs that completed at least {@code age} ago. Blocks. */
+  /** Deletes jobs that completed at least {@code age} ago, and the expired history. Blocks. */
   void purge(Duration age) {
     try (Lease<CoordinationStore> store = registry.lease()) {
       JobQueue jobs = store.service().jobs();
@@ -204,6 +205,7 @@ public final class JobRunner implements AutoCloseable {
       do {
         purged = jobs.purge(kind.queue(), age, PURGE_BATCH_SIZE, defaultDeadline());
       } while (purged == PURGE_BATCH_SIZE);
+      store().purgeHistory(kind::retention);
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot purge completed jobs from queue {}: {}", kind.queue(), e.getMessage());
     }
@@ -242,8 +244,7 @@ public final class JobRunner implements AutoCloseable {
   private void start(Claim claim) {
     String id = claim.job().id();
     try {
-      ClaimedJob job =
-          new ClaimedJob(this, claim, kind.resume(JobProgress.forHandler(claim.job())));
+      ClaimedJob job = new ClaimedJob(this, kind, claim);
       claimed.put(id, job);
       schedule(job, Duration.ZERO);
     } catch (RuntimeException e) {
@@ -298,6 +299,14 @@ public final class JobRunner implements AutoCloseable {
   }
 
   /**
+   * Interrupts running steps, whose failures no longer count against their jobs. Call it before
+   * closing what the steps use. Does not block.
+   */
+  public void interrupt() {
+    scheduler.interrupt();
+  }
+
+  /**
    * Interrupts running steps and releases all claimed jobs, so that they can resume without waiting
    * for their leases to expire (OPS-8). Blocks for a few seconds at most.
    */
@@ -322,6 +331,10 @@ public final class JobRunner implements AutoCloseable {
 
   Lease<CoordinationStore> leaseStore() {
     return registry.lease();
+  }
+
+  JobStore store() {
+    return monitor.store(kind.queue());
   }
 
   EngineClock clock() {

@@ -85,6 +85,11 @@ public final class Scheduler implements Executor, AutoCloseable {
     return executor.isShutdown();
   }
 
+  /** Begins to {@link #close}, without waiting. */
+  public void interrupt() {
+    executor.shutdownNow();
+  }
+
   /** Discards the waiting tasks, interrupts the running ones, and waits a second for them. */
   @Override
   public void close() {
@@ -98,7 +103,7 @@ public final class Scheduler implements Executor, AutoCloseable {
 
   /** Closes schedulers, and returns whether all their tasks ended in time. */
   public static boolean closeAll(Collection<Scheduler> schedulers, Duration timeout) {
-    schedulers.forEach(scheduler -> scheduler.executor.shutdownNow());
+    schedulers.forEach(Scheduler::interrupt);
     Deadline deadline = Deadline.after(timeout);
     try {
       for (Scheduler scheduler : schedulers) {

@@ -4,29 +4,33 @@ import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.Job;
+import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.admin.Progress;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("RT-12")
 class JobProgressGoldenTest {
-  private static JobProgress decode(Bytes stored) {
-    return JobProgress.of(
-        new Job(
-            "id", "queue", Bytes.EMPTY, Job.State.CLAIMED, 1, "owner", stored, false, Bytes.EMPTY));
-  }
+  private static final Problem FAILURE = new Problem(Problem.Code.FAILURE, "later", "why");
+  private static final JobProgress PROGRESS =
+      new JobProgress(
+          Bytes.utf8("c"),
+          new JobProgress.Counts(3, 2, 1),
+          FAILURE,
+          new JobProgress.Effort(new JobHandler.Work(4, 5, 7), Duration.ofMillis(6), day(1)),
+          FAILURE,
+          null);
 
   @Test
   void progress() {
-    Problem waiting = Problem.forOperator(Problem.Code.WAITING, "why");
-    Progress work = new Progress(4, 5, Duration.ofMillis(6));
+    assertSameBytes("job-progress.json", PROGRESS, JobProgress.CODEC);
+  }
+
+  @Test
+  void endedJob() {
+    JobProgress ended = PROGRESS.ended(new JobReport.Outcome(Stage.FAILED, FAILURE, day(2)));
     assertSameBytes(
-        "job-progress.json",
-        new JobProgress(Bytes.utf8("c"), 3, waiting, work, day(1)),
-        JobProgressGoldenTest::decode,
-        JobProgress::encode);
+        "ended-job.json", new JobStore.EndedJob(Bytes.utf8("p"), ended), JobStore.EndedJob.CODEC);
   }
 }

@@ -123,7 +123,7 @@ class JobRunnerTest {
           }
 
           @Override
-          public JobHandler resume(Job job) {
+          public JobHandler resume(Job job, JobHandler.Attempt attempt) {
             return handlers.apply(job);
           }
         };

@@ -7,9 +7,9 @@ import java.util.List;
 final class JobMutants {
   private static final String CLAIMED_JOB = "job/ClaimedJob.java";
   private static final String TEST = "io.stillpoint.engine.job.JobRunnerTest#";
+  private static final String LIFECYCLE = "io.stillpoint.engine.job.JobLifecycleTest#";
   private static final String NO_STEP = TEST + "runsNoStepAfterTakeover";
-  private static final String CONSTRUCTOR_END =
-      "    this.result = claim.job().cancelled() ? CANCELED_RESULT : null;\n";
+  private static final String IN_CONSTRUCTOR = "    this.claim = claim;\n";
 
   private JobMutants() {}
 
@@ -19,12 +19,22 @@ final class JobMutants {
             .edit(
                 CLAIMED_JOB, "if (ownership == ClaimStatus.FENCED) {", "if (ownership == null) {"),
         Mutant.ofEngine("skips the fencing check between steps", NO_STEP, "COORD-4/no-further-step")
-            .edit(CLAIMED_JOB, "saved = false; }", "}"),
+            .edit(CLAIMED_JOB, "handler); saved = false;", "handler);"),
         Mutant.ofEngine(
                 "runs a step after a failed release",
                 TEST + "detectsTakeoverAfterFailedRelease",
                 "COORD-4/failed-release")
             .edit(CLAIMED_JOB, "failed = true;", ""),
+        Mutant.ofEngine(
+                "removes partial work without owning the job",
+                LIFECYCLE + "formerOwnerRemovesNothing",
+                "COORD-4/no-cleanup")
+            .edit(CLAIMED_JOB, "storable(reason)); saved = false;", "storable(reason));"),
+        Mutant.ofEngine(
+                "records an outcome without owning the job",
+                LIFECYCLE + "formerOwnerRecordsNoOutcome",
+                "COORD-4/no-outcome")
+            .edit(CLAIMED_JOB, "Bytes.EMPTY; saved = false;", "Bytes.EMPTY;"),
         newestToken("progress", NO_STEP, "COORD-4/no-further-step")
             .edit(CLAIMED_JOB, ".checkpoint(claim.token(),", ".checkpoint(TOKENS.get(id()),"),
         newestToken(
@@ -43,7 +53,7 @@ final class JobMutants {
                 + "  private JobProgress progress;\n")
         .edit(
             CLAIMED_JOB,
-            CONSTRUCTOR_END,
-            CONSTRUCTOR_END + "    TOKENS.put(claim.job().id(), claim.token());\n");
+            IN_CONSTRUCTOR,
+            IN_CONSTRUCTOR + "    TOKENS.put(claim.job().id(), claim.token());\n");
   }
 }

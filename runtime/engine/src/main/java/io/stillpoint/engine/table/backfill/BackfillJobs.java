@@ -126,7 +126,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   }
 
   @Override
-  public JobHandler resume(Job job) {
+  public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new BackfillJobHandler(
         backends, tables, sizes, Payload.decode(job.payload()), job.progress());
   }

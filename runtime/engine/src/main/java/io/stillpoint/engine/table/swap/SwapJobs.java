@@ -82,7 +82,7 @@ public final class SwapJobs implements JobKind, AutoCloseable {
   }
 
   @Override
-  public JobHandler resume(Job job) {
+  public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new SwapJobHandler(context, keyOf(job), job.progress(), this::pollSoon);
   }
 

@@ -1,0 +1,131 @@
+package io.stillpoint.backup;
+
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.BackupJob.Kind;
+import io.stillpoint.backup.BackupJob.Parameter;
+import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.job.JobStore;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Answers questions about the jobs whose payload is a {@link BackupJob}. Methods block and fail as
+ * those of {@link JobStore} do. Thread-safe.
+ */
+public final class BackupQueue {
+  static final String NAME = "backup";
+
+  private final JobStore store;
+
+  /** A request, and what the runner says about it. */
+  public record Entry(BackupJob job, JobReport report) {
+    private Entry(JobReport report) {
+      this(BackupJob.of(report.job()), report);
+    }
+
+    /** Returns the instant of an export's data or, until that is known, the time of its request. */
+    public Instant exportTime() {
+      String requested = job.get(Parameter.TIME);
+      return requested != null
+          ? Instant.parse(requested)
+          : WriteCheckpoint.decode(report.job().progress())
+              .map(WriteCheckpoint::time)
+              .orElseGet(job::requested);
+    }
+
+    /** Returns the number of invalid items and files that an import has skipped. */
+    public long importErrors() {
+      return LoadCheckpoint.decode(report.job().progress()).position().errors();
+    }
+  }
+
+  BackupQueue(FeatureHost host) {
+    store = new JobStore(host.metadata(), host.clock(), NAME);
+  }
+
+  static String queueId(String id) {
+    return NAME + "/" + id;
+  }
+
+  void submit(BackupJob job) {
+    store.add(queueId(job.id()), job.encode());
+  }
+
+  void withdraw(BackupJob job, Problem reason) {
+    store.withdraw(queueId(job.id()), job.encode(), reason);
+  }
+
+  /** Asks a job to stop and remove its partial work. */
+  public void cancel(String id) {
+    store.cancel(queueId(id));
+  }
+
+  /** Returns the entry of a job that has just been submitted. Does not block. */
+  public Entry asSubmitted(BackupJob job) {
+    return new Entry(job, store.reportNew(queueId(job.id()), job.encode()));
+  }
+
+  public Optional<Entry> find(String id) {
+    return id.matches("\\d{14}-\\p{XDigit}{8}")
+        ? store.find(queueId(id)).map(Entry::new)
+        : Optional.empty();
+  }
+
+  /** Returns the unfinished and the retained jobs, oldest first. */
+  public List<Entry> all() {
+    return store.all().stream().map(Entry::new).toList();
+  }
+
+  List<Entry> unfinished(Predicate<BackupJob> filter) {
+    return store.unfinished().stream()
+        .map(Entry::new)
+        .filter(entry -> filter.test(entry.job()))
+        .toList();
+  }
+
+  /** Returns the requests of the unfinished jobs that match a filter. */
+  public List<BackupJob> active(Predicate<BackupJob> filter) {
+    return unfinished(filter).stream().map(Entry::job).toList();
+  }
+
+  /** Returns the tables of the unfinished jobs. */
+  public Set<TableId> queuedTables() {
+    return active(job -> true).stream().map(job -> job.table().id()).collect(Collectors.toSet());
+  }
+
+  /** Returns what needs a signature in the unfinished jobs. */
+  List<SensitiveRecord> sensitiveParts() {
+    return active(job -> true).stream().flatMap(job -> job.sensitivePart().stream()).toList();
+  }
+
+  /**
+   * Returns whether a backup that a user requested still needs a table. Scheduled backups do not
+   * count.
+   */
+  public boolean isBeingBackedUp(TableId table) {
+    return isRunning(
+        table, job -> job.kind() == Kind.BACKUP && job.get(Parameter.SCHEDULE) == null);
+  }
+
+  /** Returns whether an export needs a table. One that reads the archive does not count. */
+  public boolean isBeingExported(TableId table) {
+    return isRunning(table, job -> job.kind() == Kind.EXPORT && job.get(Parameter.TIME) == null);
+  }
+
+  /** Returns whether a restore or import is filling a table. */
+  public boolean isBeingLoaded(TableId table) {
+    return isRunning(table, job -> job.kind() == Kind.RESTORE || job.kind() == Kind.IMPORT);
+  }
+
+  private boolean isRunning(TableId table, Predicate<BackupJob> filter) {
+    return unfinished(filter.and(job -> job.table().id().equals(table))).stream()
+        .anyMatch(entry -> entry.report().isRunning());
+  }
+}
