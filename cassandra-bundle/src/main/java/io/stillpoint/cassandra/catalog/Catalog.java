@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -67,16 +68,17 @@ public final class Catalog {
   /** Implements {@link StorageEngine#create}. */
   public StoredTable create(NewTable request, Deadline deadline) {
     StoredTable table = StoredTable.created(request);
-    for (int retries = 0; ; retries++) {
-      TableRecord existing = find(table.id(), deadline);
-      if (existing != null) {
-        return existing.table();
-      }
-      if (locks.withLocks(List.of(RowName.POOL), deadline, () -> insert(table, deadline))) {
-        return table;
-      }
-      database.backOff(retries, deadline);
-    }
+    return database.contend(
+        deadline,
+        () -> {
+          TableRecord existing = find(table.id(), deadline);
+          if (existing != null) {
+            return Optional.of(existing.table());
+          }
+          return locks.withLocks(List.of(RowName.POOL), deadline, () -> insert(table, deadline))
+              ? Optional.of(table)
+              : Optional.empty();
+        });
   }
 
   private boolean insert(StoredTable table, Deadline deadline) {
@@ -133,19 +135,20 @@ public final class Catalog {
     return locks.withLocks(
         List.of(RowName.table(id)),
         deadline,
-        () -> {
-          for (int retries = 0; ; retries++) {
-            TableRecord old = settle(id, deadline);
-            if (old == null) {
-              throw new TableNotFoundException("Table " + id + " does not exist.");
-            }
-            StoredTable next = change.apply(old.table());
-            if (next.equals(old.table()) || replace(old, next, dropDelay, deadline)) {
-              return next;
-            }
-            database.backOff(retries, deadline);
-          }
-        });
+        () -> database.contend(deadline, () -> tryChange(id, change, dropDelay, deadline)));
+  }
+
+  private Optional<StoredTable> tryChange(
+      TableId id, UnaryOperator<StoredTable> change, Duration dropDelay, Deadline deadline) {
+    TableRecord old = settle(id, deadline);
+    if (old == null) {
+      throw new TableNotFoundException("Table " + id + " does not exist.");
+    }
+    StoredTable next = change.apply(old.table());
+    if (next.equals(old.table()) || replace(old, next, dropDelay, deadline)) {
+      return Optional.of(next);
+    }
+    return Optional.empty();
   }
 
   private boolean replace(
@@ -175,7 +178,7 @@ public final class Catalog {
 
   private @Nullable TableRecord settle(TableId id, Deadline deadline) {
     Deadline takeover = Deadline.after(PROMOTION_WAIT);
-    for (int retries = 0; ; retries++) {
+    for (int polls = 0; ; polls++) {
       TableRecord record = rows.table(id, deadline);
       if (record == null || !record.pending()) {
         return record;
@@ -183,7 +186,7 @@ public final class Catalog {
       if (takeover.hasPassed()) {
         promote(record, deadline);
       } else {
-        database.backOff(retries, deadline);
+        database.backOff(polls, deadline);
       }
     }
   }

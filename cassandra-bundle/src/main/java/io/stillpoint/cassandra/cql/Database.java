@@ -17,6 +17,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,12 +26,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
@@ -49,6 +50,7 @@ public final class Database implements AutoCloseable {
   private static final int WINDOW = 32;
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(32));
+  private static final Retry CONTENTION = Retry.onResult().withBackoff(BACKOFF);
   private static final Duration MIN_DRIVER_TIMEOUT = Duration.ofMillis(100);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -64,6 +66,10 @@ public final class Database implements AutoCloseable {
   private final LongAdder requests = new LongAdder();
   private final LongAdder transactions = new LongAdder();
   private volatile boolean aborted;
+  private final Retry retry =
+      Retry.on(TransientException.class, CqlErrors::isRetryable)
+          .withBackoff(BACKOFF)
+          .beforeRetry(this::requireNotStopped);
 
   /**
    * Connects to the cluster. Blocks. The caller must close the connection.
@@ -233,33 +239,35 @@ public final class Database implements AutoCloseable {
   }
 
   /** Repeats an idempotent action after {@linkplain CqlErrors#isRetryable retryable} failures. */
-  public <T> T retrying(Deadline deadline, Supplier<T> action) {
-    for (int retries = 0; ; retries++) {
-      try {
-        return action.get();
-      } catch (TransientException e) {
-        if (!CqlErrors.isRetryable(e) || deadline.hasPassed()) {
-          throw e;
-        }
-      }
-      backOff(retries, deadline);
-    }
+  public <T> T retrying(Deadline deadline, Retry.Attempt<T, RuntimeException> action) {
+    return retry.call(deadline, action);
   }
 
-  /** Sleeps for a few milliseconds before a retry, and throws if the call must end instead. */
-  public void backOff(int earlierRetries, Deadline deadline) {
-    long nanos = BACKOFF.delay(earlierRetries).toNanos();
-    Wait.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos)));
+  /** Repeats a conditional change, which returns empty if another server's change came first. */
+  public <T> T contend(Deadline deadline, Supplier<Optional<T>> change) {
+    return CONTENTION
+        .beforeRetry(this::requireNotStopped)
+        .callUntil(deadline, change::get, Optional::isPresent)
+        .orElseThrow(() -> CqlErrors.translate(new TimeoutException()));
+  }
+
+  /** Sleeps for a few milliseconds between two polls, and throws if the call must end instead. */
+  public void backOff(int earlierPolls, Deadline deadline) {
+    Wait.pause(BACKOFF.jitteredDelay(earlierPolls));
     requireRunning(deadline);
   }
 
   /** Throws if the deadline has passed, the instance was aborted or the thread was interrupted. */
   public void requireRunning(Deadline deadline) {
-    if (aborted || Thread.currentThread().isInterrupted()) {
-      throw stopped();
-    }
+    requireNotStopped();
     if (deadline.hasPassed()) {
       throw CqlErrors.translate(new TimeoutException());
+    }
+  }
+
+  private void requireNotStopped() {
+    if (aborted || Thread.currentThread().isInterrupted()) {
+      throw stopped();
     }
   }
 

@@ -14,13 +14,12 @@ import com.mongodb.connection.ServerDescription;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Backoff;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -46,7 +45,7 @@ public final class Database implements AutoCloseable {
   public static final String LAYOUT = "layout";
 
   private static final Backoff RETRY_BACKOFF =
-      new Backoff(Duration.ofMillis(2), Duration.ofMillis(40));
+      new Backoff(Duration.ofMillis(1), Duration.ofMillis(32));
 
   private static final int READ_TIMEOUT_SECONDS = 60;
 
@@ -241,20 +240,10 @@ public final class Database implements AutoCloseable {
    * instance is aborted.
    */
   public <T> T retry(Deadline deadline, Predicate<MongoException> retryable, Supplier<T> action) {
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return action.get();
-      } catch (MongoException e) {
-        long delay = ThreadLocalRandom.current().nextLong(RETRY_BACKOFF.delay(attempt).toNanos());
-        if (!retryable.test(e)
-            || deadline.remainingNanos() <= delay
-            || calls.isAborted()
-            || !Wait.pause(Duration.ofNanos(delay))) {
-          throw e;
-        }
-        retries.increment();
-      }
-    }
+    return Retry.on(MongoException.class, e -> retryable.test(e) && !calls.isAborted())
+        .withBackoff(RETRY_BACKOFF)
+        .beforeRetry(retries::increment)
+        .call(deadline, action::get);
   }
 
   /**

@@ -3,9 +3,11 @@ package io.stillpoint.postgres.coordination;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.coordination.Intents;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.postgres.database.Database;
 import io.stillpoint.postgres.database.Session;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.coordination.IntentSql;
 import io.stillpoint.support.coordination.Retention;
 import java.sql.SQLException;
@@ -38,19 +40,20 @@ final class PostgresIntents implements Intents {
   @Override
   public BeginResult begin(
       String key, String scope, String kind, Bytes payload, Deadline deadline) {
-    while (true) {
-      Database catalog = database.get();
-      Optional<BeginResult> outcome =
-          catalog.write(session -> begin(session, key, scope, kind, payload), deadline);
-      if (outcome.isPresent()) {
-        if (outcome.get() instanceof BeginResult.Created) {
-          // Notify the other servers, which must complete the intent if this server crashes.
-          catalog.membership().notifyOthers();
-        }
-        return outcome.get();
-      }
-      // The conflicting intent completed before it could be read. Retry.
+    Database catalog = database.get();
+    // An attempt has no result if the conflicting intent completed before it could be read.
+    BeginResult result =
+        Retry.onResult()
+            .callUntil(
+                deadline,
+                () -> catalog.write(session -> begin(session, key, scope, kind, payload), deadline),
+                Optional::isPresent)
+            .orElseThrow(() -> new TransientException("The metadata store is busy."));
+    if (result instanceof BeginResult.Created) {
+      // Notify the other servers, which must complete the intent if this server crashes.
+      catalog.membership().notifyOthers();
     }
+    return result;
   }
 
   /** Returns empty if the insert met an intent that is no longer active. */

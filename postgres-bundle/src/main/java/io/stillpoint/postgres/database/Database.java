@@ -9,6 +9,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Gauge;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.coordination.EpochMark;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -67,6 +68,7 @@ public final class Database implements AutoCloseable {
   private final HikariDataSource pool;
   private final ConnectionLeases leases;
   private final MembershipLock membership;
+  private final Retry retry = Retry.when(this::allowsRetry);
 
   /** The latest write failure that needs a database administrator, or null. */
   private volatile @Nullable WriteFailure recentWriteFailure;
@@ -198,14 +200,16 @@ public final class Database implements AutoCloseable {
    * @throws UndefinedRelationException if the statement refers to a missing relation
    */
   public <T> T read(Work<T> work, Deadline deadline) {
-    for (int attempt = 1; ; attempt++) {
-      try (ConnectionLeases.Lease lease = leases.acquire(deadline)) {
-        return work.run(lease.session());
-      } catch (SQLException e) {
-        if (!shouldRetry(e, attempt, deadline)) {
-          throw translate(e);
-        }
-      }
+    try {
+      return retry.call(
+          deadline,
+          () -> {
+            try (ConnectionLeases.Lease lease = leases.acquire(deadline)) {
+              return work.run(lease.session());
+            }
+          });
+    } catch (SQLException e) {
+      throw translate(e);
     }
   }
 
@@ -216,18 +220,20 @@ public final class Database implements AutoCloseable {
    * @throws UndefinedRelationException if a statement refers to a missing relation
    */
   public <T> WriteOutcome<T> submit(Work<T> work, Deadline deadline) {
-    for (int attempt = 1; ; attempt++) {
-      try (ConnectionLeases.Lease lease = leases.acquire(deadline)) {
-        Session session = lease.session();
-        session.begin();
-        return complete(session, work);
-      } catch (TransientException e) {
-        return new WriteOutcome.NotApplied<>(Failures.message(e));
-      } catch (SQLException e) {
-        if (!shouldRetry(e, attempt, deadline)) {
-          return notApplied(e);
-        }
-      }
+    try {
+      return retry.call(
+          deadline,
+          () -> {
+            try (ConnectionLeases.Lease lease = leases.acquire(deadline)) {
+              Session session = lease.session();
+              session.begin();
+              return complete(session, work);
+            }
+          });
+    } catch (TransientException e) {
+      return new WriteOutcome.NotApplied<>(Failures.message(e));
+    } catch (SQLException e) {
+      return notApplied(e);
     }
   }
 
@@ -283,26 +289,35 @@ public final class Database implements AutoCloseable {
       // success without being replicated. Use an explicit COMMIT, which is never canceled.
       return submit(statement, deadline);
     }
-    for (int attempt = 1; ; attempt++) {
-      ConnectionLeases.Lease taken;
-      try {
-        taken = leases.acquire(deadline);
-      } catch (TransientException e) {
-        return new WriteOutcome.NotApplied<>(Failures.message(e));
-      } catch (SQLException e) {
-        return notApplied(e);
+    try {
+      return retry.call(deadline, () -> autoCommit(statement, deadline));
+    } catch (SQLException e) {
+      return notApplied(e);
+    }
+  }
+
+  /**
+   * Runs a statement once, in auto-commit mode.
+   *
+   * @throws SQLException if the statement definitely did not commit
+   */
+  private <T> WriteOutcome<T> autoCommit(Work<T> statement, Deadline deadline) throws SQLException {
+    ConnectionLeases.Lease taken;
+    try {
+      taken = leases.acquire(deadline);
+    } catch (TransientException e) {
+      return new WriteOutcome.NotApplied<>(Failures.message(e));
+    } catch (SQLException e) {
+      return notApplied(e);
+    }
+    try (ConnectionLeases.Lease lease = taken) {
+      return new WriteOutcome.Completed<>(statement.run(lease.session()));
+    } catch (SQLException e) {
+      if (SqlErrors.leavesCommitUnknown(e)) {
+        evictIfLost(e);
+        return new WriteOutcome.Unknown<>(errorMessage(e));
       }
-      try (ConnectionLeases.Lease lease = taken) {
-        return new WriteOutcome.Completed<>(statement.run(lease.session()));
-      } catch (SQLException e) {
-        if (SqlErrors.leavesCommitUnknown(e)) {
-          evictIfLost(e);
-          return new WriteOutcome.Unknown<>(errorMessage(e));
-        }
-        if (!shouldRetry(e, attempt, deadline)) {
-          return notApplied(e);
-        }
-      }
+      throw e;
     }
   }
 
@@ -372,13 +387,16 @@ public final class Database implements AutoCloseable {
    * deadline, and lost connections a limited number of times. A lost connection also refreshes the
    * pool.
    *
-   * @param attempt the number of attempts so far
+   * @param attempts the number of attempts so far
    */
-  public boolean shouldRetry(SQLException e, int attempt, Deadline deadline) {
+  public boolean allowsRetry(Exception failure, int attempts) {
+    if (!(failure instanceof SQLException e)) {
+      return false;
+    }
     evictIfLost(e);
     boolean retryable =
-        SqlErrors.isConflict(e) || (SqlErrors.isConnectionLost(e) && attempt < MAX_ATTEMPTS);
-    return retryable && !deadline.hasPassed() && !leases.isAborted();
+        SqlErrors.isConflict(e) || (SqlErrors.isConnectionLost(e) && attempts < MAX_ATTEMPTS);
+    return retryable && !leases.isAborted();
   }
 
   /** Replaces all pooled connections if one was lost, because the others are probably dead too. */

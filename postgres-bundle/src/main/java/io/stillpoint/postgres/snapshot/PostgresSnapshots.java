@@ -19,6 +19,7 @@ import io.stillpoint.postgres.database.Session;
 import io.stillpoint.postgres.database.SqlErrors;
 import io.stillpoint.postgres.storage.SpaceQuery;
 import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.drop.WakeReason;
 import java.sql.SQLException;
 import java.util.Set;
@@ -68,22 +69,23 @@ public final class PostgresSnapshots implements SnapshotEngine {
   @Override
   public TableSnapshot openTableSnapshot(String accountId, String tableName, Deadline deadline) {
     Databases databases = current.get();
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return open(databases, accountId, tableName, deadline);
-      } catch (SQLException e) {
-        if (SqlErrors.isUndefinedRelation(e)) {
-          throw tableNotFound(accountId, tableName);
-        }
-        // A failed attempt releases everything, so it can be retried on another connection.
-        boolean retry = databases.data().shouldRetry(e, attempt, deadline);
-        if (!databases.isShared()) {
-          retry = databases.catalog().shouldRetry(e, attempt, deadline) && retry;
-        }
-        if (!retry) {
-          throw databases.data().translate(e);
-        }
+    // A failed attempt releases everything, so it can be retried on another connection.
+    Retry retry =
+        Retry.when(
+            (failure, attempts) -> {
+              // Ask both databases, because either pool may have to replace its connections.
+              boolean data = databases.data().allowsRetry(failure, attempts);
+              boolean catalog =
+                  databases.isShared() || databases.catalog().allowsRetry(failure, attempts);
+              return data && catalog;
+            });
+    try {
+      return retry.call(deadline, () -> open(databases, accountId, tableName, deadline));
+    } catch (SQLException e) {
+      if (SqlErrors.isUndefinedRelation(e)) {
+        throw tableNotFound(accountId, tableName);
       }
+      throw databases.data().translate(e);
     }
   }
 

@@ -10,7 +10,8 @@ import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.migration.client.DynamoDbTransport;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Retry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,22 +30,16 @@ record MigrationContext(
     RecordSigner signer,
     Executor polls) {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+  private static final Retry IF_STALE =
+      Retry.on(StaleRevisionException.class)
+          .withBackoff(new Backoff(Duration.ofMillis(20), Duration.ofMillis(40)));
 
   /**
    * Repeats work that the job has overtaken, by fencing the copy or saving its checkpoint. The work
    * must locate the copy itself. Blocks.
    */
   static <T> T retryIfStale(Supplier<T> work) {
-    for (Deadline deadline = Deadline.after(RETRY_TIMEOUT); ; ) {
-      try {
-        return work.get();
-      } catch (StaleRevisionException e) {
-        if (deadline.hasPassed() || !Wait.pause(RETRY_INTERVAL)) {
-          throw e;
-        }
-      }
-    }
+    return IF_STALE.call(Deadline.after(RETRY_TIMEOUT), work::get);
   }
 
   Instant now() {

@@ -16,6 +16,7 @@ import io.stillpoint.protocol.json.JsonWriter;
 import io.stillpoint.protocol.model.AttributeValues;
 import io.stillpoint.protocol.model.StoredItem;
 import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Wait;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 record SourceTable(DynamoDbTransport transport, TableMigration migration) {
   static final int SEGMENTS = 4;
 
-  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(25), Duration.ofSeconds(1));
-  private static final int RETRIES = 5;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+  private static final Retry RETRY = Retry.onResult().atMost(6).withBackoff(BACKOFF);
 
   /** Divides a batch of 100 keys into parts whose items of 400 KB fit a response. */
   private static final int SPLIT = 12;
@@ -78,33 +78,32 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
     String target = (stream ? "DynamoDBStreams_20120810." : "DynamoDB_20120810.") + operation;
     String failed = operation + " on " + endpoint + " failed: ";
     SourceResponses.Sender sender = maxBytes -> transport.send(address, target, body, maxBytes);
-    for (int retries = 0; ; retries++) {
-      SourceResponses.Response reply;
-      try {
-        reply =
-            onItem == null
-                ? SourceResponses.receive(sender)
-                : SourceResponses.receiveItems(sender, onItem);
-      } catch (SourceResponses.TooLargeException e) {
-        throw new SourceException(TOO_LARGE, failed + e.getMessage() + ".", false);
-      } catch (SourceResponses.NotJsonException e) {
-        throw new SourceException("", failed + e.getMessage() + ".", false);
-      } catch (IOException e) {
-        throw SourceException.unanswered(failed + e.getMessage() + ".");
-      }
-      JsonFields response = reply.body();
-      if (reply.status() == 200) {
-        return response;
-      }
-      // The type has the form NAMESPACE#NAME.
-      String type = text(response, "__type").replaceFirst(".*#", "");
-      boolean temporary = reply.status() >= 500 || THROTTLING.contains(type);
-      if (!temporary || !backOff(retries)) {
-        // A source may reject a position as invalid after a restore of its database.
-        boolean fatal = FATAL.contains(type) || (stream && type.equals("ValidationException"));
-        throw new SourceException(type, (failed + describeError(type, reply)).strip(), fatal);
-      }
+
+    SourceResponses.Response reply;
+    try {
+      reply =
+          RETRY.callUntil(
+              () ->
+                  onItem == null
+                      ? SourceResponses.receive(sender)
+                      : SourceResponses.receiveItems(sender, onItem),
+              each -> !isTemporaryError(each));
+    } catch (SourceResponses.TooLargeException e) {
+      throw new SourceException(TOO_LARGE, failed + e.getMessage() + ".", false);
+    } catch (SourceResponses.NotJsonException e) {
+      throw new SourceException("", failed + e.getMessage() + ".", false);
+    } catch (IOException e) {
+      throw SourceException.unanswered(failed + e.getMessage() + ".");
     }
+    JsonFields response = reply.body();
+    if (reply.status() == 200) {
+      return response;
+    }
+    String type = errorType(reply);
+
+    // A source may reject a position as invalid after a restore of its database.
+    boolean fatal = FATAL.contains(type) || (stream && type.equals("ValidationException"));
+    throw new SourceException(type, (failed + describeError(type, reply)).strip(), fatal);
   }
 
   private static String describeError(String type, SourceResponses.Response reply) {
@@ -119,11 +118,14 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
     return cause + " " + firstLine;
   }
 
-  /** Pauses before a retry. Returns false if no retry is left, or the thread is interrupted. */
-  private static boolean backOff(int retries) {
-    long nanos = BACKOFF.delay(retries).toNanos();
-    return retries < RETRIES
-        && Wait.pause(Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos, 2 * nanos)));
+  private static boolean isTemporaryError(SourceResponses.Response reply) {
+    return reply.status() >= 500
+        || (reply.status() != 200 && THROTTLING.contains(errorType(reply)));
+  }
+
+  private static String errorType(SourceResponses.Response reply) {
+    // The type has the form NAMESPACE#NAME.
+    return text(reply.body(), "__type").replaceFirst(".*#", "");
   }
 
   JsonFields describe() {
@@ -195,10 +197,11 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
    */
   void get(
       KeySchema schema, List<EntryKey> keys, Consumer<Map<EntryKey, @Nullable Entry>> onItems) {
-    for (int retries = 0; !keys.isEmpty(); ) {
+    while (!keys.isEmpty()) {
+      List<EntryKey> wanted = keys;
       Map<EntryKey, @Nullable Entry> items = new TreeMap<>();
       try {
-        keys = batchGet(schema, keys, items);
+        keys = RETRY.callUntil(() -> batchGet(schema, wanted, items), rest -> !items.isEmpty());
       } catch (SourceException e) {
         if (!e.is(TOO_LARGE)) {
           throw e;
@@ -212,8 +215,8 @@ record SourceTable(DynamoDbTransport transport, TableMigration migration) {
         return;
       }
       onItems.accept(items);
-      retries = items.isEmpty() ? retries + 1 : 0;
-      if (!keys.isEmpty() && !backOff(retries)) {
+      // Unprocessed keys mean that the source is at its limit, so pause before asking for them.
+      if (!keys.isEmpty() && (items.isEmpty() || !Wait.pause(BACKOFF.jitteredDelay(0)))) {
         throw new SourceException("", "The source is throttling BatchGetItem.", false);
       }
     }

@@ -1,6 +1,7 @@
 package io.stillpoint.support.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Computes retry delays that double up to a maximum. Immutable: the caller counts the retries.
@@ -16,5 +17,11 @@ public record Backoff(Duration initial, Duration maximum) {
       delay = delay.multipliedBy(2);
     }
     return delay.compareTo(maximum) < 0 ? delay : maximum;
+  }
+
+  /** Returns between half and all of {@link #delay}, so that competing callers drift apart. */
+  public Duration jitteredDelay(int earlierRetries) {
+    long nanos = delay(earlierRetries).toNanos();
+    return Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos + 1));
   }
 }

@@ -27,7 +27,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.support.concurrent.Backoff;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Retry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,9 @@ import org.osgi.service.component.annotations.Reference;
 @Component
 public final class Seeder implements Seeds {
   private static final String ACCOUNT = Caller.DEFAULT_ACCOUNT;
-  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
+  private static final Retry WHILE_BUSY =
+      Retry.on(RuntimeException.class, Seeder::isBusy)
+          .withBackoff(new Backoff(Duration.ofMillis(5), Duration.ofMillis(200)));
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Set<TableStatus> UNSETTLED =
       Set.of(TableStatus.CREATING, TableStatus.DELETING);
@@ -135,7 +137,9 @@ public final class Seeder implements Seeds {
 
   private String create(SeedTable table) {
     // The table's instance may still be connecting.
-    retry(() -> host.backendOf(tables.place(table.name(), null, TableData.defaultDeadline())));
+    WHILE_BUSY.call(
+        Deadline.after(TIMEOUT),
+        () -> host.backendOf(tables.place(table.name(), null, TableData.defaultDeadline())));
     if (table.items().isEmpty()) {
       tables.createTable(ACCOUNT, table.request(), TableData.defaultDeadline());
       awaitSettled(table.name());
@@ -156,7 +160,8 @@ public final class Seeder implements Seeds {
 
   /** Waits while a table is being created or deleted, and returns whether it exists. */
   private boolean awaitSettled(String name) {
-    return retry(
+    return WHILE_BUSY.call(
+        Deadline.after(TIMEOUT),
         () -> {
           Optional<TableStatus> status =
               tables
@@ -184,7 +189,9 @@ public final class Seeder implements Seeds {
               .active(job -> job.kind() != BackupJob.Kind.DELETE)
               .forEach(job -> service.jobs().cancel(job.id()));
           List<String> deleting =
-              host.registrations().stream().map(table -> retry(() -> delete(table))).toList();
+              host.registrations().stream()
+                  .map(table -> WHILE_BUSY.call(Deadline.after(TIMEOUT), () -> delete(table)))
+                  .toList();
           deleting.forEach(this::awaitSettled);
           host.discardDeletedStreams();
           return loadAll(seed, List.of("Deleted all tables."));
@@ -218,22 +225,11 @@ public final class Seeder implements Seeds {
     return row.name();
   }
 
-  /** Repeats an action for as long as its table is in use or unavailable. */
-  private static <T> T retry(Supplier<T> action) {
-    Deadline deadline = Deadline.after(TIMEOUT);
-    for (int retries = 0; ; retries++) {
-      try {
-        return action.get();
-      } catch (TransientException | ServiceException e) {
-        boolean lasting =
-            e instanceof ServiceException error
-                && error.type().status() < 500
-                && error.type() != ErrorType.RESOURCE_IN_USE;
-        if (lasting || deadline.hasPassed() || !Wait.pause(BACKOFF.delay(retries))) {
-          throw e;
-        }
-      }
-    }
+  /** Returns whether a failure means that a table is in use or unavailable. */
+  private static boolean isBusy(RuntimeException failure) {
+    return failure instanceof TransientException
+        || (failure instanceof ServiceException error
+            && (error.type().status() >= 500 || error.type() == ErrorType.RESOURCE_IN_USE));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.verify;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.api.storage.Entry;
@@ -11,6 +12,7 @@ import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.key.KeyCodec;
 import io.stillpoint.format.table.TableDefinition;
+import io.stillpoint.support.concurrent.Retry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +24,17 @@ import org.jspecify.annotations.Nullable;
 /** Compares the entries of one derived space with their items, while clients write. Blocks. */
 record DerivedSpace(TableData data, int space) {
   /** An item that changes this often during its comparison is left out. */
-  private static final int MAX_ATTEMPTS = 10;
+  private static final Retry WHILE_CHANGING = Retry.onResult().atMost(10);
+
+  /** The result of one comparison of an entry with its item. */
+  private sealed interface Verdict {
+    record Correct() implements Verdict {}
+
+    record Wrong(Mismatch mismatch) implements Verdict {}
+
+    /** A client wrote the item during the comparison. */
+    record Changed() implements Verdict {}
+  }
 
   /** The key of a derived entry, and that of the item that it should derive from. */
   record Suspect(EntryKey owner, EntryKey key) {}
@@ -149,21 +161,28 @@ record DerivedSpace(TableData data, int space) {
    * same before and after that commit, it existed together with that version of the item.
    */
   Optional<Mismatch> confirm(Suspect suspect, boolean repair) {
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Difference difference = readDifference(suspect).orElse(null);
-      if (difference == null) {
-        return Optional.empty();
-      }
-      if (!prove(difference)) {
-        continue;
-      }
-      Optional<Mismatch> mismatch =
-          repair ? tryRepair(difference) : Optional.of(difference.toMismatch(false));
-      if (mismatch.isPresent()) {
-        return mismatch;
-      }
+    Verdict verdict =
+        WHILE_CHANGING.callUntil(
+            () -> tryConfirm(suspect, repair), each -> !(each instanceof Verdict.Changed));
+    if (verdict instanceof Verdict.Changed && Thread.currentThread().isInterrupted()) {
+      throw new TransientException("The comparison was interrupted.");
     }
-    return Optional.empty();
+    return verdict instanceof Verdict.Wrong wrong
+        ? Optional.of(wrong.mismatch())
+        : Optional.empty();
+  }
+
+  private Verdict tryConfirm(Suspect suspect, boolean repair) {
+    Difference difference = readDifference(suspect).orElse(null);
+    if (difference == null) {
+      return new Verdict.Correct();
+    }
+    if (!prove(difference)) {
+      return new Verdict.Changed();
+    }
+    Optional<Mismatch> mismatch =
+        repair ? tryRepair(difference) : Optional.of(difference.toMismatch(false));
+    return mismatch.isPresent() ? new Verdict.Wrong(mismatch.get()) : new Verdict.Changed();
   }
 
   /** Reads the item and then the entry. Returns empty if they agree or the item is damaged. */

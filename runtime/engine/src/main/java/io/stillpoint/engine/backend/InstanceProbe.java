@@ -25,6 +25,7 @@ import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Failures;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
@@ -45,7 +46,7 @@ public final class InstanceProbe implements InstanceChecks {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Another server may create or alter the table at the same time. */
-  private static final int ATTEMPTS = 3;
+  private static final Retry RETRY = Retry.on(StorageException.class).atMost(3);
 
   private static final TableId TABLE = SystemTables.STAMPS.id();
 
@@ -94,16 +95,13 @@ public final class InstanceProbe implements InstanceChecks {
 
   private void probeWithRetries(String instance) {
     Deadline deadline = Deadline.after(TIMEOUT);
-    for (int attempt = 1; ; attempt++) {
-      try (Lease<StorageEngine> lease = backends.lease(instance)) {
-        probe(instance, lease.service(), deadline);
-        return;
-      } catch (StorageException e) {
-        if (attempt == ATTEMPTS || deadline.hasPassed()) {
-          throw e;
-        }
-      }
-    }
+    RETRY.run(
+        deadline,
+        () -> {
+          try (Lease<StorageEngine> lease = backends.lease(instance)) {
+            probe(instance, lease.service(), deadline);
+          }
+        });
   }
 
   private void probe(String instance, StorageEngine storage, Deadline deadline) {

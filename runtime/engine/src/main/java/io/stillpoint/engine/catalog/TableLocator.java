@@ -14,6 +14,7 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableLineage;
 import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Retry;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -82,17 +83,13 @@ public final class TableLocator {
 
   private Optional<LocatedTable> find(
       TableId table, String instance, long cutoverNumber, Deadline deadline) {
-    while (true) {
-      try {
-        return resolve(instance, cutoverNumber, name -> describe(name, table, deadline))
-            .map(copy -> promote(copy, deadline));
-      } catch (StaleRevisionException e) {
-        // Another server changed the successor first.
-        if (deadline.hasPassed()) {
-          throw e;
-        }
-      }
-    }
+    // Another server may change the successor first.
+    return Retry.on(StaleRevisionException.class)
+        .call(
+            deadline,
+            () ->
+                resolve(instance, cutoverNumber, name -> describe(name, table, deadline))
+                    .map(copy -> promote(copy, deadline)));
   }
 
   /**

@@ -17,6 +17,7 @@ import io.stillpoint.engine.catalog.timeline.Timeline;
 import io.stillpoint.engine.catalog.timeline.Witness;
 import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.Retry;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ public final class Timelines {
   static final String COLLECTION = "instance";
 
   /** A check starts over whenever another server stamps the instance at the same time. */
-  private static final int MAX_ATTEMPTS = 20;
+  private static final Retry RETRY = Retry.on(StaleRevisionException.class).atMost(20);
 
   /** What precedes the path in a URL, such as {@code file://} or {@code jdbc:h2:}. */
   private static final Pattern URL_SCHEME = Pattern.compile("(\\w+:)+(//)?");
@@ -222,16 +223,12 @@ public final class Timelines {
                     new ReentrantLock()));
     acquire(known.lock(), target.name(), deadline);
     try {
-      for (int attempt = 1; ; attempt++) {
-        try {
-          return action.apply(
-              new TimelineCheck(registry, target, known.witness(), known.probation(), deadline));
-        } catch (StaleRevisionException e) {
-          if (attempt == MAX_ATTEMPTS || deadline.hasPassed()) {
-            throw e;
-          }
-        }
-      }
+      return RETRY.call(
+          deadline,
+          () ->
+              action.apply(
+                  new TimelineCheck(
+                      registry, target, known.witness(), known.probation(), deadline)));
     } finally {
       known.lock().unlock();
     }

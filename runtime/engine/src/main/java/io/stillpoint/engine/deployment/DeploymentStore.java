@@ -16,6 +16,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.config.ConfigurationFolders;
+import io.stillpoint.support.concurrent.Retry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +42,7 @@ public final class DeploymentStore {
   private static final Logger LOG = LoggerFactory.getLogger(DeploymentStore.class);
   private static final String COLLECTION = "deployment";
   private static final String KEY = "record";
-  private static final int MAX_ATTEMPTS = 10;
+  private static final Retry RETRY = Retry.onResult().atMost(10);
 
   private final Metadata metadata;
   private final RecordSignatures signatures;
@@ -178,14 +179,18 @@ public final class DeploymentStore {
    * @param change runs again if another server was faster, and may return its argument
    */
   synchronized DeploymentRecord update(UnaryOperator<DeploymentRecord> change) {
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Optional<VersionedRow> row = readAccepted();
-      DeploymentRecord next = change.apply(known().content());
-      if (next.equals(known().content()) || tryWrite(row, known().next(next), signatures::sign)) {
-        return next;
-      }
+    return RETRY
+        .callUntil(() -> tryUpdate(change), Optional::isPresent)
+        .orElseThrow(() -> contended());
+  }
+
+  private Optional<DeploymentRecord> tryUpdate(UnaryOperator<DeploymentRecord> change) {
+    Optional<VersionedRow> row = readAccepted();
+    DeploymentRecord next = change.apply(known().content());
+    if (next.equals(known().content()) || tryWrite(row, known().next(next), signatures::sign)) {
+      return Optional.of(next);
     }
-    throw contended();
+    return Optional.empty();
   }
 
   /**

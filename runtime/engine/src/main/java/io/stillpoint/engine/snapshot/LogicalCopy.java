@@ -15,7 +15,7 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -88,23 +88,28 @@ public final class LogicalCopy extends PagedSnapshot {
 
     @Override
     public Page next() {
-      Deadline limit = Deadline.after(RETRY_TIMEOUT);
-      for (int retries = 0; ; retries++) {
-        try {
-          if (retries > 0) {
-            current = reload();
-          }
-          var page = new TableData(backends, current).sizedPage(space, from, PAGE_ENTRIES);
-          if (page.more()) {
-            from = page.entries().get(page.entries().size() - 1).key().next();
-          }
-          return new Page(new ArrayDeque<>(page.entries()), !page.more());
-        } catch (StaleRevisionException | TransientException | ServiceException e) {
-          if (limit.hasPassed() || endReason() != null || !Wait.pause(BACKOFF.delay(retries))) {
-            throw new SnapshotExpiredException(Throwables.message(e), e);
-          }
-        }
+      try {
+        return Retry.on(RuntimeException.class, e -> isTemporary(e) && endReason() == null)
+            .withBackoff(BACKOFF)
+            .beforeRetry(() -> current = reload())
+            .call(Deadline.after(RETRY_TIMEOUT), this::readPage);
+      } catch (RuntimeException e) {
+        throw isTemporary(e) ? new SnapshotExpiredException(Throwables.message(e), e) : e;
       }
+    }
+
+    private static boolean isTemporary(RuntimeException failure) {
+      return failure instanceof StaleRevisionException
+          || failure instanceof TransientException
+          || failure instanceof ServiceException;
+    }
+
+    private Page readPage() {
+      var page = new TableData(backends, current).sizedPage(space, from, PAGE_ENTRIES);
+      if (page.more()) {
+        from = page.entries().get(page.entries().size() - 1).key().next();
+      }
+      return new Page(new ArrayDeque<>(page.entries()), !page.more());
     }
 
     private LocatedTable reload() {

@@ -22,6 +22,7 @@ import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Threads;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = SnapshotSource.class)
 public final class SnapshotSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_OPEN_ATTEMPTS = 20;
 
   private final BackendDirectory backends;
   private final NameRegistry registry;
@@ -117,18 +119,28 @@ public final class SnapshotSource {
    */
   public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
     TableRegistration row = registration(account, table);
-    while (true) {
-      LocatedTable copy = servingCopy(row);
-      String instance = copy.instance();
-      SnapshotEngine engine = directory.snapshots(instance);
-      SampledItems sample = new SampledItems(backends, instance, copy.stored());
-      TableSnapshot opened = openWithinSlots(engine, instance, account, table);
-      if (isServing(TableSnapshots.definition(opened.table()).swap())) {
-        return track(engine, opened, instance, purpose, anyOrder).checking(sample);
-      }
-      // A swap cut over after the table was located; locate it again.
-      opened.close();
+    return Retry.onResult()
+        .atMost(MAX_OPEN_ATTEMPTS)
+        .callUntil(() -> tryOpen(row, account, table, purpose, anyOrder), Optional::isPresent)
+        .orElseThrow(
+            () ->
+                new TransientException(
+                    "Table '" + table + "' is moving to another instance. Try again."));
+  }
+
+  /** Returns empty if a swap cut over after the table was located. */
+  private Optional<OpenSnapshot> tryOpen(
+      TableRegistration row, String account, String table, String purpose, boolean anyOrder) {
+    LocatedTable copy = servingCopy(row);
+    String instance = copy.instance();
+    SnapshotEngine engine = directory.snapshots(instance);
+    SampledItems sample = new SampledItems(backends, instance, copy.stored());
+    TableSnapshot opened = openWithinSlots(engine, instance, account, table);
+    if (isServing(TableSnapshots.definition(opened.table()).swap())) {
+      return Optional.of(track(engine, opened, instance, purpose, anyOrder).checking(sample));
     }
+    opened.close();
+    return Optional.empty();
   }
 
   /**

@@ -9,7 +9,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.support.concurrent.Backoff;
-import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.concurrent.Retry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
@@ -42,7 +41,9 @@ final class MetadataTable {
 
   private static final Key MOVE_MARKER =
       GenericRows.key(GenericStore.MOVE_COLLECTION, GenericStore.MOVE_KEY);
-  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
+  private static final Retry CONFLICTS =
+      Retry.on(Conflict.class)
+          .withBackoff(new Backoff(Duration.ofMillis(1), Duration.ofMillis(128)));
 
   private final StorageEngine storage;
 
@@ -79,16 +80,10 @@ final class MetadataTable {
 
   /** Repeats an attempt after each {@link Conflict}, with a fresh view. */
   <T> T retry(Deadline deadline, Supplier<T> attempt) {
-    for (int retries = 0; ; retries++) {
-      try {
-        return attempt.get();
-      } catch (Conflict e) {
-        long pause = ThreadLocalRandom.current().nextLong(BACKOFF.delay(retries).toNanos());
-        if (pause >= deadline.remainingNanos() || !Wait.pause(Duration.ofNanos(pause))) {
-          throw busy();
-        }
-        find(deadline);
-      }
+    try {
+      return CONFLICTS.beforeRetry(() -> find(deadline)).call(deadline, attempt::get);
+    } catch (Conflict e) {
+      throw busy();
     }
   }
 

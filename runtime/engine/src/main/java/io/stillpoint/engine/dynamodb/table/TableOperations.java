@@ -41,6 +41,7 @@ import io.stillpoint.protocol.model.TableRequest;
 import io.stillpoint.protocol.model.TagChange;
 import io.stillpoint.protocol.model.UpdateTable;
 import io.stillpoint.protocol.model.UpdateTimeToLive;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
@@ -295,23 +296,25 @@ public final class TableOperations {
    * @throws ServiceException RESOURCE_NOT_FOUND if the table does not exist
    */
   public TableInfo alter(String account, TableChange change, Deadline deadline) {
-    while (true) {
-      TableInfo table = find(account, change.table(), deadline);
-      // The client may have been told that the previous change was done, so it has not waited.
-      if (table.isPending()
-          && deadline.remainingNanos() > ALTER_RESERVE.toNanos()
-          && Wait.pause(PENDING_POLL)) {
-        continue;
-      }
-      try {
-        return control.lifecycle().update(table, change, deadline);
-      } catch (StaleRevisionException e) {
-        // The table changed concurrently. Validate the request against the new definition.
-        if (deadline.hasPassed()) {
-          throw e;
-        }
-      }
-    }
+    // After a concurrent change, validate the request against the new definition.
+    return Retry.on(StaleRevisionException.class)
+        .call(
+            deadline,
+            () ->
+                control
+                    .lifecycle()
+                    .update(awaitPreviousChange(account, change, deadline), change, deadline));
+  }
+
+  /** Waits on behalf of a client that may have been told that the previous change was done. */
+  private TableInfo awaitPreviousChange(String account, TableChange change, Deadline deadline) {
+    TableInfo table;
+    do {
+      table = find(account, change.table(), deadline);
+    } while (table.isPending()
+        && deadline.remainingNanos() > ALTER_RESERVE.toNanos()
+        && Wait.pause(PENDING_POLL));
+    return table;
   }
 
   /** Returns the listeners that take part in these operations. */
@@ -321,16 +324,9 @@ public final class TableOperations {
 
   /** Deletes a table and describes it with the status DELETING, also on a repeated request. */
   public Bytes deleteTable(String account, TableRequest request, Deadline deadline) {
-    while (true) {
-      try {
-        return delete(find(account, request.table(), deadline), deadline);
-      } catch (StaleRevisionException e) {
-        // The table changed concurrently and may now be protected. Validate again.
-        if (deadline.hasPassed()) {
-          throw e;
-        }
-      }
-    }
+    // After a concurrent change the table may be protected, so validate again.
+    return Retry.on(StaleRevisionException.class)
+        .call(deadline, () -> delete(find(account, request.table(), deadline), deadline));
   }
 
   private Bytes delete(TableInfo table, Deadline deadline) {

@@ -3,7 +3,6 @@ package io.stillpoint.engine.table.swap;
 import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 
 import io.stillpoint.api.error.StaleRevisionException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SwapPlan;
@@ -21,6 +20,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.hook.StepListener;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Comparator;
@@ -28,8 +28,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.osgi.service.component.annotations.Activate;
@@ -299,21 +302,26 @@ public final class SwapAdmin implements Swaps {
 
   /** Stores the new state, retrying if the job has merely saved a checkpoint meanwhile. */
   private SwapRecord store(SwapRecord validated, State next) {
-    Deadline deadline = defaultDeadline();
-    SwapRecord current = validated;
-    while (true) {
-      try {
-        return context.records().update(current.withState(next, "", context.now()));
-      } catch (StaleRevisionException e) {
-        current =
-            context
-                .records()
-                .find(validated.key())
-                .filter(found -> found.changedAt().equals(validated.changedAt()))
-                .filter(found -> found.state() == validated.state() && !deadline.hasPassed())
-                .orElseThrow(() -> e);
-      }
-    }
+    AtomicReference<SwapRecord> current = new AtomicReference<>(validated);
+    return Retry.on(
+            StaleRevisionException.class,
+            stale -> {
+              Optional<SwapRecord> checkpointed =
+                  context
+                      .records()
+                      .find(validated.key())
+                      .filter(found -> found.changedAt().equals(validated.changedAt()))
+                      .filter(found -> found.state() == validated.state());
+              checkpointed.ifPresent(current::set);
+              return checkpointed.isPresent();
+            })
+        .call(
+            defaultDeadline(),
+            () ->
+                context
+                    .records()
+                    .update(
+                        Objects.requireNonNull(current.get()).withState(next, "", context.now())));
   }
 
   private List<SwapSummary> submit(List<SwapRecord> records) {
