@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.Backends;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,10 +20,24 @@ import org.junit.jupiter.api.Test;
 class BackendCommandsTest {
   private static final BackendSummary LOCAL =
       new BackendSummary(
-          "local", "sqlite", "sqlite 0.1.0", BackendSummary.Status.SERVING, "", true, true, "key");
+          "local",
+          "sqlite",
+          "sqlite 0.1.0",
+          BackendSummary.Status.SERVING,
+          Optional.empty(),
+          true,
+          true,
+          "key");
   private static final BackendSummary BROKEN =
       new BackendSummary(
-          "pg", "", "", BackendSummary.Status.FAILED, "No route to host.", false, false, "");
+          "pg",
+          "",
+          "",
+          BackendSummary.Status.FAILED,
+          Optional.of("No route to host."),
+          false,
+          false,
+          "");
 
   private static TestShell shell(Map<String, ?> results) {
     return new TestShell(TestShell.stub(Backends.class, results), TestShell.noBundles());

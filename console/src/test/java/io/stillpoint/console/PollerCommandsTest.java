@@ -40,7 +40,7 @@ class PollerCommandsTest {
             List.of(),
             List.of(),
             List.of(drop),
-            "");
+            Optional.empty());
     TestShell shell = new TestShell(TestShell.stub(Poller.class, Map.of("status", status)));
     assertEquals(
         """

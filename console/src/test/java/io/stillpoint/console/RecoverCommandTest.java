@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.Recovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,14 @@ class RecoverCommandTest {
   void failsAndNamesInstanceThatItCouldNotCheck() {
     instances.add(
         new BackendSummary(
-            "pg", "postgres", "", BackendSummary.Status.REFUSED, "A copy.", false, true, "key"));
+            "pg",
+            "postgres",
+            "",
+            BackendSummary.Status.REFUSED,
+            Optional.of("A copy."),
+            false,
+            true,
+            "key"));
 
     String output = shell().assertFails("table:recover --dry-run").output();
 

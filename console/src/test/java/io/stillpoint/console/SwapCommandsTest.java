@@ -60,7 +60,7 @@ class SwapCommandsTest {
         Instant.EPOCH,
         Instant.EPOCH,
         lost,
-        "",
+        Optional.empty(),
         state == State.CUT_OVER && !lost ? List.of(JobAction.BACK, JobAction.FINISH) : List.of());
   }
 

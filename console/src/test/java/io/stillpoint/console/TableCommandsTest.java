@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class TableCommandsTest {
             OptionalLong.of(1),
             OptionalLong.of(12),
             OptionalLong.of(3400),
-            "");
+            Optional.empty());
     TableSummary orders =
         new TableSummary(
             "1",
@@ -62,7 +63,7 @@ class TableCommandsTest {
             UNKNOWN,
             UNKNOWN,
             UNKNOWN,
-            "Connecting.");
+            Optional.of("Connecting."));
     TestShell shell = shell(Map.of("list", List.of(music, orders)));
     assertEquals(
         """
@@ -148,9 +149,9 @@ class TableCommandsTest {
   void listsOrphansWithReclaimCommand() {
     List<OrphanSummary> orphans =
         List.of(
-            new OrphanSummary("local", "t_1_items", OptionalLong.of(8192), ""),
-            new OrphanSummary("local", "t_1_other", OptionalLong.of(4096), ""),
-            new OrphanSummary("pg", "", UNKNOWN, "Connecting."));
+            new OrphanSummary("local", "t_1_items", OptionalLong.of(8192), Optional.empty()),
+            new OrphanSummary("local", "t_1_other", OptionalLong.of(4096), Optional.empty()),
+            new OrphanSummary("pg", "", UNKNOWN, Optional.of("Connecting.")));
     assertEquals(
         """
         INSTANCE  ORPHAN        SIZE  DETAIL

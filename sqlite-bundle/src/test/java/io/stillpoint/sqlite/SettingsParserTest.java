@@ -86,12 +86,15 @@ class SettingsParserTest {
                 () -> settings(Map.of("instance", "i", "path", path)))
             .getMessage());
   }
-@Test @Tag("SNAP-8")
-void publishesSlotsApartFromPermits() {
-Map<String, ?> properties = settings(Map.of("instance", "i", "memory", "true", "slots", "1")).serviceProperties();
-assertEquals(1, properties.get(BackendProperties.SLOTS));
-assertEquals(4, properties.get(BackendProperties.PERMITS));
-}
+
+  @Test
+  @Tag("SNAP-8")
+  void publishesSlotsApartFromPermits() {
+    Map<String, ?> properties =
+        settings(Map.of("instance", "i", "memory", "true", "slots", "1")).serviceProperties();
+    assertEquals(1, properties.get(BackendProperties.SLOTS));
+    assertEquals(4, properties.get(BackendProperties.PERMITS));
+  }
 
   @Test
   @Tag("SNAP-8")

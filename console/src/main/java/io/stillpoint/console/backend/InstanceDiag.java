@@ -50,7 +50,7 @@ public final class InstanceDiag extends ReadOnlyCommand {
   record Diagnosis(
       String instance,
       String status,
-      String reason,
+      Optional<String> reason,
       String bundle,
       Optional<ConfiguredInstance> configuration,
       List<String> componentProblems,
@@ -73,12 +73,8 @@ public final class InstanceDiag extends ReadOnlyCommand {
             ? List.of(Status.ABSENT)
             : registered.stream().map(BackendSummary::status).toList();
     String status = Formats.names(statuses.stream().map(Status::name).toList());
-    String reason =
-        registered.stream()
-            .map(BackendSummary::reason)
-            .filter(text -> !text.isEmpty())
-            .findFirst()
-            .orElse("");
+    Optional<String> reason =
+        registered.stream().flatMap(each -> each.reason().stream()).findFirst();
     String advice =
         reason.isEmpty() ? "None. The instance is serving." : adviceForProblem(statuses);
     for (BackendBundle backend : bundles.all()) {

@@ -116,7 +116,7 @@ public final class Instances {
         backend,
         bundle,
         BackendSummary.Status.ABSENT,
-        reason,
+        Optional.of(reason),
         false,
         false,
         "");

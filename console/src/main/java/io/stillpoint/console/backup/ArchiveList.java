@@ -63,7 +63,7 @@ public final class ArchiveList extends ReadOnlyCommand {
           Objects.toString(row.earliest(), ""),
           Objects.toString(row.latest(), ""),
           row.id(),
-          row.problem());
+          row.problem().orElse(""));
     }
     return archives.isEmpty() ? "No archives." : text.toString();
   }

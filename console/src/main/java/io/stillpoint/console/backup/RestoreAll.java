@@ -118,7 +118,7 @@ final class RestoreAll {
     Set<String> warnings = new TreeSet<>();
     for (TableStep table : started.tables()) {
       if (table.action() == Action.BLOCKED) {
-        failures.add(name(table) + ": " + table.note());
+        failures.add(name(table) + ": " + table.note().orElse(""));
       } else if (table.action() == Action.RESTORING) {
         JobSummary job = command.follow(table.job());
         if (job.finished() && job.stage() != Stage.COMPLETED) {
@@ -130,7 +130,7 @@ final class RestoreAll {
     }
     started.keys().stream()
         .filter(key -> key.action() == Action.BLOCKED)
-        .forEach(key -> failures.add("Key " + key.name() + ": " + key.note()));
+        .forEach(key -> failures.add("Key " + key.name() + ": " + key.note().orElse("")));
     return new Outcome(failures, warnings);
   }
 
@@ -185,9 +185,7 @@ final class RestoreAll {
   private static String formatNotes(Plan plan) {
     List<String> notes = new ArrayList<>();
     for (TableStep table : plan.tables()) {
-      if (!table.note().isEmpty()) {
-        notes.add(table.table() + ": " + table.note());
-      }
+      table.note().ifPresent(note -> notes.add(table.table() + ": " + note));
       if (!table.pausedTtl().isEmpty() && table.action() != Action.BLOCKED) {
         notes.add(
             "%s: TTL on '%s' stays off until you add --resume-ttl."
@@ -203,7 +201,7 @@ final class RestoreAll {
     }
     TextTable keys = new TextTable("KEY", "ACTION", "NOTE");
     for (KeyStep key : plan.keys()) {
-      keys.row(key.name(), Formats.words(key.action().name()), key.note());
+      keys.row(key.name(), Formats.words(key.action().name()), key.note().orElse(""));
     }
     return keys.toString();
   }

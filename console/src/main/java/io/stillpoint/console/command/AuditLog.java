@@ -1,9 +1,9 @@
 package io.stillpoint.console.command;
 
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.audit.AuditEvent.Result;
-import io.stillpoint.engine.admin.AdminException;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;

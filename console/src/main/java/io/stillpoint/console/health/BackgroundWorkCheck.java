@@ -34,11 +34,11 @@ public final class BackgroundWorkCheck implements HealthCheck {
   }
 
   static Result check(PollerStatus status, Instant now) {
-    if (!status.problem().isEmpty()) {
-      return new Result(CRITICAL, status.problem());
+    if (status.problem().isPresent()) {
+      return new Result(CRITICAL, status.problem().get());
     }
     for (PollerStatus.Operation operation : status.operations()) {
-      if (!operation.problem().isEmpty()) {
+      if (operation.problem().isPresent()) {
         return new Result(
             WARN,
             "%s for '%s' is waiting for instance '%s': %s"
@@ -46,7 +46,7 @@ public final class BackgroundWorkCheck implements HealthCheck {
                     operation.name(),
                     operation.table(),
                     operation.instance(),
-                    operation.problem()));
+                    operation.problem().get()));
       }
     }
     // A backend that cannot drop a table yet reports no error, so only the time shows a stall.
@@ -78,10 +78,13 @@ public final class BackgroundWorkCheck implements HealthCheck {
       }
     }
     for (PollerStatus.Backfill backfill : status.backfills()) {
-      if (!backfill.problem().isEmpty()) {
+      if (backfill.problem().isPresent()) {
         return new Result(
             WARN,
-            "The backfill of index '" + backfill.index() + "' is waiting: " + backfill.problem());
+            "The backfill of index '"
+                + backfill.index()
+                + "' is waiting: "
+                + backfill.problem().get());
       }
     }
     return new Result(

@@ -44,13 +44,13 @@ public final class CertificatesCheck implements HealthCheck, MetricSource {
               if (!status.certificates().isEmpty()) {
                 log.add(checkChain(name, status.certificates()));
               }
-              if (!status.tlsProblem().isEmpty()) {
+              if (status.tlsProblem().isPresent()) {
                 log.add(
                     new ResultLog.Entry(
                         WARN,
                         name
                             + ": "
-                            + status.tlsProblem()
+                            + status.tlsProblem().get()
                             + " The previous certificate stays in use, but the next start will fail."));
               }
             });

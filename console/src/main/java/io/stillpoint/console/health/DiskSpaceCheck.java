@@ -64,9 +64,9 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
    *
    * @param store null if unknown
    * @param size 0 if unknown, as on some network file systems
-   * @param problem why the path cannot be written, or an empty string
+   * @param problem why the path cannot be written
    */
-  private record Disk(@Nullable FileStore store, long free, long size, String problem) {}
+  private record Disk(@Nullable FileStore store, long free, long size, Optional<String> problem) {}
 
   private Set<Path> paths() {
     Set<Path> paths = new LinkedHashSet<>();
@@ -98,7 +98,7 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
       FileStore store = Files.getFileStore(real);
       return new Disk(store, store.getUsableSpace(), store.getTotalSpace(), tryWriting(real));
     } catch (IOException e) {
-      return new Disk(null, 0, 0, e.toString());
+      return new Disk(null, 0, 0, Optional.of(e.toString()));
     }
   }
 
@@ -106,7 +106,7 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
    * Writes a byte, because the free space shows neither a quota nor a lack of inodes. Never opens a
    * database file: closing it would release the locks that this process holds on it.
    */
-  private static String tryWriting(Path existing) {
+  private static Optional<String> tryWriting(Path existing) {
     // A backup store ignores such a name.
     String name = "." + UUID.randomUUID() + ".part";
     Path probe =
@@ -115,13 +115,13 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
         Files.newOutputStream(
             probe, StandardOpenOption.CREATE_NEW, StandardOpenOption.DELETE_ON_CLOSE)) {
       out.write(0);
-      return Files.isWritable(existing) ? "" : "Permission denied";
+      return Files.isWritable(existing) ? Optional.empty() : Optional.of("Permission denied");
     } catch (AccessDeniedException e) {
-      return "Permission denied";
+      return Optional.of("Permission denied");
     } catch (FileSystemException e) {
-      return Objects.requireNonNullElse(e.getReason(), "Cannot create a file");
+      return Optional.of(Objects.requireNonNullElse(e.getReason(), "Cannot create a file"));
     } catch (IOException e) {
-      return String.valueOf(e.getMessage());
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -132,12 +132,12 @@ public final class DiskSpaceCheck implements HealthCheck, MetricSource {
     for (Path path : paths()) {
       Disk disk = inspect(path);
       String free = Formats.bytes(disk.free()) + " free in " + path;
-      if (!disk.problem().isEmpty()) {
+      if (disk.problem().isPresent()) {
         log.add(
             new ResultLog.Entry(
                 CRITICAL,
                 "%s cannot be written (%s). Check the disk's free space, mount options and permissions."
-                    .formatted(path, disk.problem())));
+                    .formatted(path, disk.problem().get())));
       } else if (disk.size() > 0 && disk.free() < FULL_BYTES) {
         log.add(new ResultLog.Entry(CRITICAL, "The disk is full: " + free + ". Free some space."));
       } else if (disk.free() < Math.min(LOW_BYTES, disk.size() / 10)) {

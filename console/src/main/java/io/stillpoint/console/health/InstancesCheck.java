@@ -29,7 +29,7 @@ public final class InstancesCheck implements HealthCheck {
       String detail =
           row.reason().isEmpty()
               ? row.status().name()
-              : row.reason() + " See instance:diag " + row.instance() + ".";
+              : row.reason().get() + " See instance:diag " + row.instance() + ".";
       log.add(
           new ResultLog.Entry(
               Instances.isHealthy(row) ? OK : CRITICAL, row.instance() + ": " + detail));

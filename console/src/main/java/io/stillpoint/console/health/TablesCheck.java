@@ -27,7 +27,7 @@ public final class TablesCheck implements HealthCheck {
   public Result execute() {
     List<TableSummary> tables = tableService.listWithoutSizes();
     List<TableSummary> unavailable =
-        tables.stream().filter(table -> !table.problem().isEmpty()).toList();
+        tables.stream().filter(table -> table.problem().isPresent()).toList();
     if (unavailable.isEmpty()) {
       return new Result(OK, Formats.count(tables.size(), "table") + " available");
     }
@@ -39,6 +39,6 @@ public final class TablesCheck implements HealthCheck {
                 Formats.count(unavailable.size(), "table"),
                 first.name(),
                 first.status(),
-                first.problem()));
+                first.problem().orElseThrow()));
   }
 }

@@ -58,7 +58,8 @@ abstract class MigrationCommand extends ShellCommand {
   private static boolean showProgress(Summary migration) {
     String activity = migration.table() + " " + Formats.words(migration.state().name());
     String lag = "Lag " + Formats.duration(migration.lag()) + ". ";
-    return ProgressBar.show(activity, migration.progress(), Unit.ITEMS, lag + migration.problem());
+    return ProgressBar.show(
+        activity, migration.progress(), Unit.ITEMS, lag + migration.problem().orElse(""));
   }
 
   /** Waits until the copy is complete, and has the changes that were made before this call. */

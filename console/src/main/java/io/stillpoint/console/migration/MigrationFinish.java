@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.migration.admin.Migrations.State;
 import io.stillpoint.migration.admin.Migrations.Summary;
+import io.stillpoint.support.concurrent.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,10 @@ public final class MigrationFinish extends MigrationCommand {
     }
     // The operator must learn which tables have become writable, even if another one fails.
     String failures =
-        open.stream().map(each -> request(migrations, each.table())).collect(joining());
+        open.stream()
+            .flatMap(each -> request(migrations, each.table()).stream())
+            .map(refusal -> refusal + "\n")
+            .collect(joining());
     List<Summary> ended =
         tables.stream()
             .map(table -> await(migrations, table, each -> each.state() != State.FINISHING))
@@ -85,8 +89,8 @@ public final class MigrationFinish extends MigrationCommand {
     return render(ended);
   }
 
-  /** Returns why the request was refused, or an empty string. */
-  private String request(Migrations migrations, String table) {
+  /** Returns why the request was refused. */
+  private Optional<String> request(Migrations migrations, String table) {
     try {
       if (force) {
         migrations.forceFinish(account.id(), table);
@@ -94,9 +98,9 @@ public final class MigrationFinish extends MigrationCommand {
         migrations.finish(account.id(), table, quietSeconds, trustStream);
         ProgressReporter.printToSession(announce(migrations.find(account.id(), table)));
       }
-      return "";
+      return Optional.empty();
     } catch (AdminException e) {
-      return e.getMessage() + "\n";
+      return Optional.of(Failures.message(e));
     }
   }
 
@@ -117,7 +121,8 @@ public final class MigrationFinish extends MigrationCommand {
     Summary last =
         await(migrations, table, each -> CAUGHT_UP.contains(each.state()) || each.stalled());
     if (!CAUGHT_UP.contains(last.state())) {
-      throw CommandException.failed("'" + table + "' stays read-only. " + last.problem());
+      throw CommandException.failed(
+          "'" + table + "' stays read-only. " + last.problem().orElse(""));
     }
   }
 }

@@ -130,8 +130,8 @@ public final class MigrationStart extends ShellCommand {
     List<Plan> plans = dryRun ? migrations.plan(request) : migrations.start(request);
     String blockers =
         plans.stream()
-            .filter(plan -> !plan.blocker().isEmpty())
-            .map(plan -> "Cannot migrate '" + plan.table() + "'. " + plan.blocker())
+            .filter(plan -> plan.blocker().isPresent())
+            .map(plan -> "Cannot migrate '" + plan.table() + "'. " + plan.blocker().orElseThrow())
             .collect(Collectors.joining("\n"));
     String report = output.render(plans, MigrationStart::format);
     if (!blockers.isEmpty()) {

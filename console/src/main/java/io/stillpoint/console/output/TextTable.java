@@ -3,6 +3,7 @@ package io.stillpoint.console.output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +28,12 @@ public final class TextTable {
     if (!value.isEmpty()) {
       row(label + ":", value);
     }
+    return this;
+  }
+
+  /** Adds a labeled value, if it is present. */
+  public TextTable field(String label, Optional<String> value) {
+    value.ifPresent(text -> field(label, text));
     return this;
   }
 

@@ -81,7 +81,7 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
           row.table(),
           row.instance(),
           row.due().map(Formats::time).orElse(""),
-          row.problem());
+          row.problem().orElse(""));
     }
     return table;
   }
@@ -96,7 +96,7 @@ public final class PollerStatusCommand extends ReadOnlyCommand {
           row.instance(),
           Formats.words(row.state().name()),
           Formats.count(row.items()),
-          row.problem());
+          row.problem().orElse(""));
     }
     return table;
   }

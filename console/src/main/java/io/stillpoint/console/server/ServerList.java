@@ -37,8 +37,8 @@ public final class ServerList extends ReadOnlyCommand {
   protected String execute() {
     KnownServers known = KnownServers.read(require(serverService));
     String list = output.render(known.servers(), ServerList::format);
-    if (!known.problem().isEmpty()) {
-      throw CommandException.failedWithOutput(list, known.problem());
+    if (known.problem().isPresent()) {
+      throw CommandException.failedWithOutput(list, known.problem().get());
     }
     return list;
   }

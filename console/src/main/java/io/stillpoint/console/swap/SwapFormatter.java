@@ -69,7 +69,7 @@ final class SwapFormatter {
           copied(swap),
           pause,
           swap.state() == State.CUT_OVER ? Formats.count(swap.changedKeys()) : "",
-          swap.problem());
+          swap.problem().orElse(""));
     }
     return swaps.isEmpty() ? "No swaps." : table + nextSteps(swaps);
   }
@@ -82,7 +82,10 @@ final class SwapFormatter {
             + state(swap)
             + swap.phase().map(phase -> ", " + Formats.words(phase.name())).orElse("");
     return ProgressBar.show(
-        activity, swap.progress(), unit(swap), ProgressBar.sizeNote(swap.bytes()) + swap.problem());
+        activity,
+        swap.progress(),
+        unit(swap),
+        ProgressBar.sizeNote(swap.bytes()) + swap.problem().orElse(""));
   }
 
   private static Unit unit(SwapSummary swap) {

@@ -46,7 +46,7 @@ public final class TableList extends ReadOnlyCommand {
           Formats.count(table.indexes()),
           Formats.count(table.items()),
           Formats.bytes(table.bytes()),
-          table.problem());
+          table.problem().orElse(""));
     }
     return tables.isEmpty() ? "No tables yet." : text.toString();
   }

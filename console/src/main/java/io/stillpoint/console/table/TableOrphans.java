@@ -51,7 +51,7 @@ public final class TableOrphans extends ReadOnlyCommand {
                 instance.instance(),
                 "",
                 OptionalLong.empty(),
-                "Not searched. " + instance.reason()));
+                Optional.of("Not searched. " + instance.reason().orElse(""))));
       }
     }
     return output.render(rows, TableOrphans::format);
@@ -61,7 +61,11 @@ public final class TableOrphans extends ReadOnlyCommand {
     TextTable table = new TextTable("INSTANCE", "ORPHAN", "#SIZE", "DETAIL");
     Map<String, String> namesByInstance = new TreeMap<>();
     for (OrphanSummary orphan : orphans) {
-      table.row(orphan.instance(), orphan.name(), Formats.bytes(orphan.bytes()), orphan.problem());
+      table.row(
+          orphan.instance(),
+          orphan.name(),
+          Formats.bytes(orphan.bytes()),
+          orphan.problem().orElse(""));
       if (!orphan.name().isEmpty()) {
         namesByInstance.merge(orphan.instance(), " " + orphan.name(), String::concat);
       }

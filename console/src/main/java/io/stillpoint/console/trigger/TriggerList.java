@@ -47,9 +47,7 @@ public final class TriggerList extends ReadOnlyCommand {
           Formats.count(each.deadLetters()),
           Formats.duration(each.lag()),
           each.definition().url());
-      if (!each.problem().isEmpty()) {
-        problems.field(each.id(), each.problem());
-      }
+      problems.field(each.id(), each.problem());
     }
     return triggers.isEmpty()
         ? "No triggers. Run trigger:create to add one."

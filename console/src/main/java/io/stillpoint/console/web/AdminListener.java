@@ -48,8 +48,8 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
   private final ConfigurationTracker status;
   private volatile @Nullable AdminServer server;
 
-  /** Why the latest configuration was rejected, or empty. */
-  private volatile String problem = "";
+  /** Why the latest configuration was rejected, or null. */
+  private volatile @Nullable String problem;
 
   @Activate
   public AdminListener(
@@ -99,7 +99,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
       } else if (!requested.equals(running.settings())) {
         throw new IllegalArgumentException(ConfigurationTracker.LISTENER_FILE_EMPTY);
       }
-      problem = "";
+      problem = null;
       status.accepted(unknown);
     } catch (IOException | IllegalArgumentException e) {
       problem = Failures.message(e);
@@ -144,7 +144,8 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
 
   private Result checkHealth() {
     String detail = "Listening on " + address();
-    return problem.isEmpty()
+    String rejection = problem;
+    return rejection == null
         ? new Result(Result.Status.OK, detail)
         : new Result(
             Result.Status.WARN,
@@ -152,7 +153,7 @@ public final class AdminListener implements Supplier<Map<String, Object>> {
                 + ", but the change to etc/"
                 + AdminSettings.PID
                 + ".cfg was rejected: "
-                + problem);
+                + rejection);
   }
 
   /** Returns the listener's URL, or throws {@link AdminException} if it is not running. */

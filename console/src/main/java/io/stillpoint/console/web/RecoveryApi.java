@@ -41,7 +41,7 @@ public final class RecoveryApi {
   private final Semaphore verifier = new Semaphore(1);
 
   /** The latest verification of a backup that an operator started in the console. */
-  record Verification(State state, Progress progress, String problem) {
+  record Verification(State state, Progress progress, Optional<String> problem) {
     enum State {
       VERIFYING,
       INTACT,
@@ -141,14 +141,16 @@ public final class RecoveryApi {
           Objects.toString(e.getMessage(), ""));
       throw e;
     }
-    verifications.put(id, new Verification(Verification.State.VERIFYING, Progress.NONE, ""));
+    verifications.put(
+        id, new Verification(Verification.State.VERIFYING, Progress.NONE, Optional.empty()));
     Threads.start("stillpoint-verify", () -> verify(operator, backups, id));
     return Map.of();
   }
 
   private void verify(Invoker operator, Backups backups, String id) {
     Verification result =
-        new Verification(Verification.State.FAILED, Progress.NONE, "See log/stillpoint.log.");
+        new Verification(
+            Verification.State.FAILED, Progress.NONE, Optional.of("See log/stillpoint.log."));
     try {
       AuditLog.run(
           operator.actor(),
@@ -159,10 +161,14 @@ public final class RecoveryApi {
                   id,
                   progress ->
                       verifications.put(
-                          id, new Verification(Verification.State.VERIFYING, progress, ""))));
-      result = new Verification(Verification.State.INTACT, Progress.NONE, "");
+                          id,
+                          new Verification(
+                              Verification.State.VERIFYING, progress, Optional.empty()))));
+      result = new Verification(Verification.State.INTACT, Progress.NONE, Optional.empty());
     } catch (AdminException e) {
-      result = new Verification(Verification.State.FAILED, Progress.NONE, Failures.message(e));
+      result =
+          new Verification(
+              Verification.State.FAILED, Progress.NONE, Optional.of(Failures.message(e)));
     } catch (RuntimeException e) {
       LOG.error("Cannot verify backup {}", id, e);
     } finally {

@@ -33,7 +33,7 @@ class BackgroundWorkCheckTest {
             operations,
             List.of(),
             drops,
-            "");
+            Optional.empty());
     assertTrue(BackgroundWorkCheck.check(status, DUE.plusSeconds(59)).isOk());
     Result result = BackgroundWorkCheck.check(status, DUE.plusSeconds(61));
     assertEquals(Result.Status.WARN, result.getStatus());
@@ -55,7 +55,8 @@ class BackgroundWorkCheckTest {
 
   @Test
   void reportsOverdueDeletion() {
-    Operation deletion = new Operation("DeleteTable", "1", "Music", "pg", Optional.of(DUE), "");
+    Operation deletion =
+        new Operation("DeleteTable", "1", "Music", "pg", Optional.of(DUE), Optional.empty());
     assertWarnsAfterMinute(List.of(deletion), List.of(), "DeleteTable for 'Music'");
   }
 }

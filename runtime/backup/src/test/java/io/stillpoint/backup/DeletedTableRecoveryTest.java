@@ -142,6 +142,7 @@ class DeletedTableRecoveryTest extends BackupFixture {
         () ->
             lifecycle
                 .problem(lifecycle.activeIntents(TestEngine.deadline()).get(0))
+                .orElse("")
                 .contains("disable its point-in-time"));
     server.client.ok(
         "UpdateContinuousBackups",

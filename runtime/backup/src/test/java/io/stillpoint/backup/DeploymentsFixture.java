@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +63,7 @@ abstract class DeploymentsFixture {
 
   void saveAndLose(BackupServer server) {
     server.saver.run();
-    assertEquals("", server.saver.problem());
+    assertEquals(Optional.empty(), server.saver.problem());
     lose(server);
   }
 

@@ -67,7 +67,8 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     saveAndLose(lost);
 
     BackupServer next = start("next");
-    assertTrue(next.recovery.plan(ALL).tables().get(0).note().contains("during its migration"));
+    assertTrue(
+        next.recovery.plan(ALL).tables().get(0).note().orElse("").contains("during its migration"));
     assertActions("Copy=RESTORED", recover(next, ALL));
     next.put("Copy", 7, "writable");
   }
@@ -145,7 +146,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
         assertThrows(AdminException.class, () -> next.recovery.plan(ALL)).getMessage());
     key(next, "operator");
     next.saver.run();
-    assertContains("another key", next.saver.problem());
+    assertContains("another key", next.saver.problem().orElse(""));
     Files.writeString(secret, "k".repeat(32));
 
     assertEquals("Music", next.recovery.archives().get(0).table());
@@ -319,16 +320,18 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     BackupServer copy = start("copy", TestBackend.inFile(copied));
     await("it serves", () -> copy.engine.list("{}").contains("Music"));
     copy.saver.run();
-    assertContains("another copy of this deployment", copy.saver.problem());
+    assertContains("another copy of this deployment", copy.saver.problem().orElse(""));
     assertContains(
-        ".owner* in " + copy.context.stores().settings().store().directory(), copy.saver.problem());
+        ".owner* in " + copy.context.stores().settings().store().directory(),
+        copy.saver.problem().orElse(""));
     copy.service.delete(copy.context.catalog().list().get(0).info());
     copy.backups.create(ACCOUNT, "Music", "second", 0);
     await(
         "the archiver and both jobs are refused",
         () ->
             Stream.concat(
-                        copy.service.continuous().status().stream().map(each -> each.problem()),
+                        copy.service.continuous().status().stream()
+                            .map(each -> each.problem().orElse("")),
                         copy.jobs.list().stream().map(JobSummary::problem))
                     .filter(problem -> problem.contains("another copy"))
                     .count()
@@ -339,7 +342,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     // The remedy for a restored database.
     store.delete("deployments/" + copy.service.deployment() + ".owner");
     copy.saver.run();
-    assertEquals("", copy.saver.problem());
+    assertEquals(Optional.empty(), copy.saver.problem());
     archive(copy, "Music");
   }
 
@@ -366,7 +369,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
           "Moved=BLOCKED Music=BLOCKED Other=SKIP",
           next.recovery.plan(new Request(id, "gone", null, false)));
       Request request = new Request(id, null, null, false);
-      assertContains("was on 'far'", next.recovery.plan(request).tables().get(0).note());
+      assertContains("was on 'far'", next.recovery.plan(request).tables().get(0).note().orElse(""));
       assertActions("Moved=RESTORED Music=RESTORED Other=SKIP", recover(next, request));
       assertItems(1, next, "Music");
     }
@@ -458,7 +461,8 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     enableRecovery(lost, "Music");
     saveAndLose(lost);
     Files.move(folder.resolve("store/continuous"), folder.resolve("not-copied"));
-    assertContains("no usable archive", start("next").recovery.plan(ALL).tables().get(0).note());
+    assertContains(
+        "no usable archive", start("next").recovery.plan(ALL).tables().get(0).note().orElse(""));
   }
 
   @Test

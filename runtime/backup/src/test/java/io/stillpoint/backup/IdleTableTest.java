@@ -221,7 +221,14 @@ class IdleTableTest extends DeploymentsFixture {
     server.engine.clock.advanceUntil(
         "the loss is reported",
         () ->
-            server.service.continuous().status().get(0).problem().contains("Bring the files back"));
+            server
+                .service
+                .continuous()
+                .status()
+                .get(0)
+                .problem()
+                .orElse("")
+                .contains("Bring the files back"));
   }
 
   @Test

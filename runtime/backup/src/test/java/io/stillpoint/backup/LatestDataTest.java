@@ -203,7 +203,7 @@ class LatestDataTest extends DeploymentsFixture {
     saveAndLose(server);
 
     BackupServer next = start("next");
-    assertContains("rolled back", next.recovery.plan(ALL).tables().get(1).note());
+    assertContains("rolled back", next.recovery.plan(ALL).tables().get(1).note().orElse(""));
     assertRecovers(5, next, ALL);
   }
 
@@ -236,9 +236,9 @@ class LatestDataTest extends DeploymentsFixture {
     BackupServer next = start("next");
     TableStep blocked = next.recovery.plan(new Request(null, "local", null, false)).tables().get(0);
     assertEquals(Action.BLOCKED, blocked.action(), "[BKP-8/timeline]");
-    assertContains(ofRightDatabase.iterator().next(), blocked.note());
+    assertContains(ofRightDatabase.iterator().next(), blocked.note().orElse(""));
     Request request = new Request(null, "local", null, false, ofRightDatabase);
-    assertContains("rolled back", next.recovery.plan(request).tables().get(0).note());
+    assertContains("rolled back", next.recovery.plan(request).tables().get(0).note().orElse(""));
     recover(next, request);
     assertEquals(2 + 1, next.contents("FarMusic").size());
   }
@@ -278,7 +278,7 @@ class LatestDataTest extends DeploymentsFixture {
     String later = backUp(next, "Music");
     delete(next, "Music");
     assertActions("Music=BLOCKED", next.recovery.plan(DELETED));
-    assertContains(later, next.recovery.plan(DELETED).tables().get(0).note());
+    assertContains(later, next.recovery.plan(DELETED).tables().get(0).note().orElse(""));
     assertRecovers(2, next, new Request(null, null, null, true, Set.of(later)));
   }
 
@@ -299,7 +299,7 @@ class LatestDataTest extends DeploymentsFixture {
 
     TableStep step = third.recovery.plan(new Request(own, null, null, true)).tables().get(0);
     assertEquals(Action.BLOCKED, step.action());
-    assertContains(later, step.note());
+    assertContains(later, step.note().orElse(""));
   }
 
   @Test

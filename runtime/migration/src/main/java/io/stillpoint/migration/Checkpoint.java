@@ -70,7 +70,7 @@ final class Checkpoint {
    * @param problem why the migration waits, fails or has stopped, or empty
    * @param notes the outcome of the last attempt to finish
    */
-  record Messages(String source, String problem, List<String> notes) {}
+  record Messages(String source, Optional<String> problem, List<String> notes) {}
 
   private MigrationState state;
   private @Nullable Listing listing;
@@ -116,7 +116,7 @@ final class Checkpoint {
         new Backlog(null, false),
         new Pass(0, 0, null),
         null,
-        new Messages(source, "", List.of()));
+        new Messages(source, Optional.empty(), List.of()));
   }
 
   /** Reads a table's checkpoint entry, or returns null if it has none. */
@@ -230,7 +230,11 @@ final class Checkpoint {
   }
 
   void reportProblem(String problem) {
-    messages = new Messages(messages.source(), problem, messages.notes());
+    messages = new Messages(messages.source(), Optional.of(problem), messages.notes());
+  }
+
+  void clearProblem() {
+    messages = new Messages(messages.source(), Optional.empty(), messages.notes());
   }
 
   private void note(List<String> notes) {
@@ -363,7 +367,7 @@ final class Checkpoint {
     state = copying == null ? new CatchingUp() : copying;
     stream = null;
     compared = null;
-    reportProblem("");
+    clearProblem();
     requestComparison(now);
   }
 

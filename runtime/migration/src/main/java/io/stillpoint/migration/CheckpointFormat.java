@@ -5,6 +5,7 @@ import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
@@ -148,7 +149,7 @@ final class CheckpointFormat {
       fields ->
           new Messages(
               fields.required("source", TEXT, Messages::source),
-              fields.required("problem", TEXT, Messages::problem),
+              fields.required("problem", OPTIONAL_TEXT, Messages::problem),
               fields.required("notes", listOf(TEXT), Messages::notes));
 
   static final RecordCodec<Checkpoint> CODEC =

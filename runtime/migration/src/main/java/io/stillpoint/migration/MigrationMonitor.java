@@ -82,13 +82,16 @@ public final class MigrationMonitor implements MetricSource, HealthCheck {
   private static String describe(Summary migration) {
     return "The migration of '%s' is %s, %d s behind. %s"
         .formatted(
-            migration.table(), migration.state(), migration.lag().toSeconds(), migration.problem())
+            migration.table(),
+            migration.state(),
+            migration.lag().toSeconds(),
+            migration.problem().orElse(""))
         .strip();
   }
 
   private static boolean isNoteworthy(Summary migration) {
     return migration.state() != State.FOLLOWING
-        || !migration.problem().isEmpty()
+        || migration.problem().isPresent()
         || migration.lag().compareTo(USUAL_LAG) > 0;
   }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds out whether the tables of a request can be migrated, and at what cost. Changes nothing. */
 record MigrationPlanner(MigrationContext context, Request request) {
@@ -76,12 +77,12 @@ record MigrationPlanner(MigrationContext context, Request request) {
       probe.checkStream();
     } catch (SourceException e) {
       // The operator can weigh the estimate before changing the source to enable its stream.
-      return new Blocked(estimate(probe, instance, Throwables.message(e)));
+      return new Blocked(estimate(probe, instance, Optional.of(Throwables.message(e))));
     }
-    return new Ready(estimate(probe, instance, ""), settings.toCopy());
+    return new Ready(estimate(probe, instance, Optional.empty()), settings.toCopy());
   }
 
-  private static Plan estimate(SourceProbe probe, String instance, String blocker) {
+  private static Plan estimate(SourceProbe probe, String instance, Optional<String> blocker) {
     probe.checkReadByKey();
     SourceProbe.Estimate estimate = probe.estimate();
     return new Plan(
@@ -96,6 +97,6 @@ record MigrationPlanner(MigrationContext context, Request request) {
   }
 
   private static Blocked blockedWithoutEstimate(String table, String reason) {
-    return new Blocked(new Plan(table, "", 0, 0, 0, Duration.ZERO, List.of(), reason));
+    return new Blocked(new Plan(table, "", 0, 0, 0, Duration.ZERO, List.of(), Optional.of(reason)));
   }
 }

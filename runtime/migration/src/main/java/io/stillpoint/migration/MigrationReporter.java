@@ -64,7 +64,7 @@ final class MigrationReporter {
               Optional.empty(),
               0,
               Duration.ZERO,
-              Throwables.message(e),
+              Optional.of(Throwables.message(e)),
               Problem.Code.FAILURE,
               false,
               List.of(),
@@ -86,8 +86,11 @@ final class MigrationReporter {
     Checkpoint checkpoint = Checkpoint.of(table, stored);
     Checkpoint.Messages messages = checkpoint.messages();
 
-    String problem =
-        report.map(each -> each.explain(messages.problem())).orElse(messages.problem());
+    Optional<String> problem =
+        report
+            .map(each -> each.explain(messages.problem().orElse("")))
+            .filter(text -> !text.isEmpty())
+            .or(messages::problem);
     Problem.Code code =
         messages.problem().isEmpty()
             ? report.map(each -> each.problem().code()).orElse(Problem.Code.NONE)
@@ -99,7 +102,7 @@ final class MigrationReporter {
             : Optional.empty();
     if (unsigned.isPresent()) {
       state = State.UNSIGNED;
-      problem = unsigned.get();
+      problem = unsigned;
       code = Problem.Code.FAILURE;
     }
     Instant synced = requireNonNullElse(checkpoint.backlog().synced(), table.created());
@@ -117,7 +120,7 @@ final class MigrationReporter {
             Optional.ofNullable(checkpoint.compared()),
             checkpoint.differences(),
             comparisonTime(table, checkpoint),
-            table.isMigrating() ? problem : "",
+            table.isMigrating() ? problem : Optional.empty(),
             table.isMigrating() ? code : Problem.Code.NONE,
             table.isMigrating() && report.filter(JobReport::isStalled).isPresent(),
             messages.notes(),

@@ -200,7 +200,7 @@ public final class MigrationService implements Migrations, AutoCloseable {
     if (checkpoint.state() instanceof Stopped) {
       throw new AdminException(
           "The migration of '%s' has stopped; see migration:resync. %s"
-              .formatted(table, checkpoint.messages().problem()));
+              .formatted(table, checkpoint.messages().problem().orElse("")));
     }
   }
 

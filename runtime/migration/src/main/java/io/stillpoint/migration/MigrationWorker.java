@@ -127,7 +127,7 @@ final class MigrationWorker implements AutoCloseable {
         && context.now().isAfter(finishing.request().expires())) {
       refuseToFinish(
           "The source could not be read to its end in time. Its stream must work, so its database must not be read-only. "
-              + checkpoint.messages().problem());
+              + checkpoint.messages().problem().orElse(""));
     }
     if (checkpoint.state() instanceof Finishing finishing
         && hasClockGoneBack(finishing.request())) {
@@ -187,7 +187,7 @@ final class MigrationWorker implements AutoCloseable {
         refuseToFinish(STILL_WRITTEN);
       }
     }
-    checkpoint.reportProblem(stream.problem());
+    stream.problem().ifPresentOrElse(checkpoint::reportProblem, checkpoint::clearProblem);
   }
 
   private boolean isDrained() {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -257,11 +258,11 @@ final class StreamFollower {
     return closed.readTo.plus(CHILD_DELAY).isBefore(context.now());
   }
 
-  /** Returns why part of the stream cannot be read, or an empty string. */
-  String problem() {
+  /** Returns why part of the stream cannot be read. */
+  Optional<String> problem() {
     return awaitingChildren().anyMatch(this::isOverdue)
-        ? "The source lists no child of a shard that it has closed."
-        : "";
+        ? Optional.of("The source lists no child of a shard that it has closed.")
+        : Optional.empty();
   }
 
   /** Returns whether every change from now on will be seen. */

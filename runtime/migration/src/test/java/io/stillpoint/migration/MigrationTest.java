@@ -48,6 +48,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -243,7 +244,8 @@ class MigrationTest {
   }
 
   private void start(long rate) {
-    assertEquals("", target.migrations.start(request(rate, "", "Orders")).get(0).blocker());
+    assertEquals(
+        Optional.empty(), target.migrations.start(request(rate, "", "Orders")).get(0).blocker());
   }
 
   private Summary status() {
@@ -548,7 +550,7 @@ class MigrationTest {
     for (String name : List.of("First", "Second", "Third")) {
       Request request =
           new Request(ACCOUNT, List.of("Orders"), name, "", "http://source", "", "", "", "", 1, "");
-      assertEquals("", target.migrations.start(request).get(0).blocker());
+      assertEquals(Optional.empty(), target.migrations.start(request).get(0).blocker());
     }
     JobAdmin jobs = new JobAdmin(target.engine.jobs);
     Predicate<JobSummary> isUnavailable = job -> job.state() == Migrations.State.UNAVAILABLE;
@@ -662,7 +664,7 @@ class MigrationTest {
   void stopsIfTheSourceRefusesEveryCursor() {
     proxy.edit = answer -> answer.replace("LastEvaluatedKey\":{\"k", "LastEvaluatedKey\":{\"x");
     start(40);
-    assertContains("starting key is invalid", awaitState("STOPPED").problem());
+    assertContains("starting key is invalid", awaitState("STOPPED").problem().orElse(""));
   }
 
   @Test
@@ -741,7 +743,7 @@ class MigrationTest {
     Summary stopped = status();
 
     assertEquals(Migrations.State.STOPPED, stopped.state(), "[BKP-10/gap]");
-    assertContains(problem, stopped.problem());
+    assertContains(problem, stopped.problem().orElse(""));
     assertEquals(Result.Status.WARN, new MigrationMonitor(target.migrations).execute().getStatus());
     assertThrows(AdminException.class, () -> finish());
     if (gap.equals("disabled")) {
@@ -768,7 +770,7 @@ class MigrationTest {
     start(0);
     awaitEqual();
     proxy.edit = answer -> answer.replaceFirst("\"TableId\":\"", "$0other");
-    assertContains("created again", awaitState("STOPPED").problem());
+    assertContains("created again", awaitState("STOPPED").problem().orElse(""));
     target.migrations.resynchronize(ACCOUNT, "Orders");
     awaitState("STOPPED");
 
@@ -821,7 +823,7 @@ class MigrationTest {
         operation -> {
           throw new TransientException("stalled");
         };
-    until("its steps fail", () -> status().problem().contains("stalled"));
+    until("its steps fail", () -> status().problem().orElse("").contains("stalled"));
     clock.setWallClockError(Duration.ofMinutes(5));
 
     assertTrue(status().lag().toMinutes() >= 5, status()::toString);
@@ -918,7 +920,12 @@ class MigrationTest {
                   refusal.isEmpty() ? now : now.minusSeconds(3600)));
       assertContains(
           refusal,
-          target.migrations.start(request(0, folder.toString(), "Orders")).get(0).blocker());
+          target
+              .migrations
+              .start(request(0, folder.toString(), "Orders"))
+              .get(0)
+              .blocker()
+              .orElse(""));
     }
     int scans = proxy.calls.get("Scan");
     awaitEqual();
@@ -961,7 +968,7 @@ class MigrationTest {
     awaitEqual();
     target.signatures.revoke(SourceRecord.key(target.engine.open("Orders").id()));
     restart(Duration.ZERO, () -> change(1));
-    assertContains("masterkey:confirm", awaitState("UNSIGNED").problem());
+    assertContains("masterkey:confirm", awaitState("UNSIGNED").problem().orElse(""));
     assertEquals(Set.of(), target.addresses);
 
     target.signatures.confirm(target.signatures.unconfirmed());
@@ -1009,7 +1016,7 @@ class MigrationTest {
         "{'TableName':'Orders','TimeToLiveSpecification':{'AttributeName':'t','Enabled':true}}");
     proxy.failing = Set.of("DescribeKinesisStreamingDestination");
     Plan plan = target.migrations.start(request(0, "", "Orders")).get(0);
-    assertEquals("", plan.blocker());
+    assertEquals(Optional.empty(), plan.blocker());
     assertContains("DescribeKinesisStreamingDestination", plan.notes().get(0));
     compare();
 
@@ -1033,16 +1040,17 @@ class MigrationTest {
     List<Plan> plans = target.migrations.start(request(10, "", "Orders", "Missing"));
     assertContains("Replicas is not", plans.get(0).notes().get(0));
     assertContains("Encryption is not", plans.get(0).notes().get(1));
-    assertContains("Table: Missing not found", plans.get(1).blocker());
+    assertContains("Table: Missing not found", plans.get(1).blocker().orElse(""));
     setStream(
         false,
         () -> {
           Plan plan = target.migrations.start(request(0, "", "Orders")).get(0);
-          assertContains("aws dynamodb update-table --table-name Orders", plan.blocker());
+          assertContains(
+              "aws dynamodb update-table --table-name Orders", plan.blocker().orElse(""));
           assertEquals(plans.get(0).notes(), plan.notes());
         });
     proxy.edit = answer -> answer.replace("not found", "refused\\n\\nx-amz-security-token:T");
-    String blocker = target.migrations.plan(request(0, "", "Missing")).get(0).blocker();
+    String blocker = target.migrations.plan(request(0, "", "Missing")).get(0).blocker().orElse("");
     assertTrue(blocker.endsWith("refused"), blocker);
     assertEquals("{'TableNames':[]}", target.client.ok("ListTables", "{}"));
     assertEquals(List.of(), target.migrations.list());

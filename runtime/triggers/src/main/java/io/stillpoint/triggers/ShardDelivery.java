@@ -159,9 +159,7 @@ final class ShardDelivery implements AutoCloseable {
     }
     ShardIterator next = page.next();
     state =
-        next == null
-            ? state.in(State.ENDED, "")
-            : state.movedTo(new Bookmark(next.position(), next.nonce()));
+        next == null ? state.ended() : state.movedTo(new Bookmark(next.position(), next.nonce()));
     // A page can end among the records of other shards.
     mayHaveRecords = !state.next().equals(from);
     failures = 0;

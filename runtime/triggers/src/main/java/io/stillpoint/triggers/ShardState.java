@@ -3,7 +3,7 @@ package io.stillpoint.triggers;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
@@ -14,6 +14,7 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.triggers.admin.Triggers.State;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ record ShardState(
     @Nullable Instant waitingSince,
     long delivered,
     long deadLetters,
-    String problem) {
+    Optional<String> problem) {
   static final Layout<Bookmark> BOOKMARK =
       fields ->
           new Bookmark(
@@ -45,7 +46,7 @@ record ShardState(
               fields.optional("waitingSince", ISO_TIME, ShardState::waitingSince),
               fields.required("delivered", LONG, ShardState::delivered),
               fields.required("deadLetters", LONG, ShardState::deadLetters),
-              fields.required("problem", TEXT, ShardState::problem));
+              fields.required("problem", OPTIONAL_TEXT, ShardState::problem));
 
   static final RecordCodec<List<ShardState>> CHECKPOINT =
       RecordCodec.json(
@@ -53,19 +54,20 @@ record ShardState(
           fields -> fields.required("shards", listOf(objectOf(LAYOUT)), shards -> shards));
 
   static ShardState startingAt(Bookmark start) {
-    return new ShardState(State.FOLLOWING, start, null, 0, 0, "");
+    return new ShardState(State.FOLLOWING, start, null, 0, 0, Optional.empty());
   }
 
   ShardState movedTo(Bookmark place) {
-    return new ShardState(State.FOLLOWING, place, null, delivered, deadLetters, "");
+    return new ShardState(State.FOLLOWING, place, null, delivered, deadLetters, Optional.empty());
   }
 
   ShardState afterDelivery(Bookmark end, int records) {
-    return new ShardState(State.FOLLOWING, end, null, delivered + records, deadLetters, "");
+    return new ShardState(
+        State.FOLLOWING, end, null, delivered + records, deadLetters, Optional.empty());
   }
 
   ShardState afterDeadLetter(Bookmark end) {
-    return new ShardState(State.FOLLOWING, end, null, delivered, deadLetters + 1, "");
+    return new ShardState(State.FOLLOWING, end, null, delivered, deadLetters + 1, Optional.empty());
   }
 
   ShardState withWaitingSince(Instant time) {
@@ -73,6 +75,12 @@ record ShardState(
   }
 
   ShardState in(State newState, String reason) {
-    return new ShardState(newState, next, waitingSince, delivered, deadLetters, reason);
+    return new ShardState(
+        newState, next, waitingSince, delivered, deadLetters, Optional.of(reason));
+  }
+
+  ShardState ended() {
+    return new ShardState(
+        State.ENDED, next, waitingSince, delivered, deadLetters, Optional.empty());
   }
 }

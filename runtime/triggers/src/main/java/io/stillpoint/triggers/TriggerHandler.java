@@ -113,7 +113,7 @@ final class TriggerHandler implements JobHandler {
     for (ShardDelivery shard : shards) {
       if (shard.failedReads() >= MAX_FAILED_READS
           && shards.stream().noneMatch(ShardDelivery::isCalling)) {
-        throw new JobDeclinedException(shard.state().problem());
+        throw new JobDeclinedException(shard.state().problem().orElse("Cannot read the stream."));
       }
     }
   }

@@ -16,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -63,10 +64,12 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
 
   /** Includes what only the runner knows, such as a stall. */
   Summary summarize(JobReport report) {
-    return summarize(report.job(), report::explain);
+    return summarize(
+        report.job(),
+        known -> Optional.of(report.explain(known.orElse(""))).filter(text -> !text.isEmpty()));
   }
 
-  private Summary summarize(Job job, UnaryOperator<String> explain) {
+  private Summary summarize(Job job, UnaryOperator<Optional<String>> explain) {
     Trigger trigger = Trigger.of(job);
     List<ShardState> shards = trigger.shardsAt(job.progress());
     ShardState worst = Collections.max(shards, Comparator.comparing(ShardState::state));
@@ -76,17 +79,21 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
             .flatMap(shard -> Stream.ofNullable(shard.waitingSince()))
             .reduce(now, BinaryOperator.minBy(Comparator.naturalOrder()));
     Duration lag = Duration.between(oldest, now);
-    String problem = worst.problem();
+    Optional<String> problem = worst.problem();
     if (worst.state() == State.ENDED) {
       problem =
-          "Its stream has ended, and a new one needs a new trigger. Run trigger:delete "
-              + job.id()
-              + ".";
+          Optional.of(
+              "Its stream has ended, and a new one needs a new trigger. Run trigger:delete "
+                  + job.id()
+                  + ".");
     } else if (worst.state() != State.GAP && lag.compareTo(EXPIRY_WARNING) > 0) {
-      problem +=
-          " Undelivered records begin to expire at "
-              + oldest.plus(StreamDefinition.RETENTION).truncatedTo(ChronoUnit.SECONDS)
-              + ".";
+      problem =
+          Problem.join(
+              problem,
+              Optional.of(
+                  "Undelivered records begin to expire at "
+                      + oldest.plus(StreamDefinition.RETENTION).truncatedTo(ChronoUnit.SECONDS)
+                      + "."));
     }
     return new Summary(
         job.id(),
@@ -95,6 +102,6 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
         shards.stream().mapToLong(ShardState::delivered).sum(),
         shards.stream().mapToLong(ShardState::deadLetters).sum(),
         lag,
-        explain.apply(problem.strip()));
+        explain.apply(problem));
   }
 }

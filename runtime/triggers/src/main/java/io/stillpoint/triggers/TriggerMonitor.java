@@ -30,11 +30,14 @@ public final class TriggerMonitor implements HealthCheck, MetricSource {
     try {
       String warnings =
           triggers.list().stream()
-              .filter(trigger -> !trigger.problem().isEmpty())
+              .filter(trigger -> trigger.problem().isPresent())
               .map(
                   trigger ->
                       "%s of table '%s': %s"
-                          .formatted(trigger.id(), trigger.definition().table(), trigger.problem()))
+                          .formatted(
+                              trigger.id(),
+                              trigger.definition().table(),
+                              trigger.problem().orElseThrow()))
               .collect(Collectors.joining(" "));
       return warnings.isEmpty()
           ? new Result(Result.Status.OK, "No trigger is held up")

@@ -5,6 +5,7 @@ import io.stillpoint.engine.codec.Golden;
 import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TriggerGoldenTest {
@@ -27,7 +28,9 @@ class TriggerGoldenTest {
         Trigger.CODEC);
     Golden.assertSameBytes(
         "trigger-checkpoint.json",
-        List.of(new ShardState(Triggers.State.RETRYING, place, Golden.day(1), 3, 1, "No.")),
+        List.of(
+            new ShardState(
+                Triggers.State.RETRYING, place, Golden.day(1), 3, 1, Optional.of("No."))),
         ShardState.CHECKPOINT);
   }
 }

@@ -6,6 +6,7 @@ import io.stillpoint.sqlite.SqliteInstance;
 import io.stillpoint.support.lifecycle.BackendInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -22,13 +23,19 @@ public final class Instances {
 
   /** Starts an instance and waits for its first status report, which must be SERVING. */
   static <T extends BackendInstance> T open(Function<StatusListener, T> start) throws Exception {
-    CompletableFuture<String> error = new CompletableFuture<>();
+    CompletableFuture<Optional<String>> error = new CompletableFuture<>();
     T instance =
         start.apply(
-            (status, reason) -> error.complete(status == InstanceStatus.SERVING ? "" : reason));
-    if (!error.completeOnTimeout("timed out", 2, TimeUnit.MINUTES).get().isEmpty()) {
+            (status, reason) ->
+                error.complete(
+                    status == InstanceStatus.SERVING
+                        ? Optional.empty()
+                        : Optional.of(String.valueOf(reason))));
+    Optional<String> failure =
+        error.completeOnTimeout(Optional.of("timed out"), 2, TimeUnit.MINUTES).get();
+    if (failure.isPresent()) {
       instance.close();
-      throw new IOException("Cannot open the database: " + error.get());
+      throw new IOException("Cannot open the database: " + failure.get());
     }
     return instance;
   }

@@ -79,7 +79,7 @@ final class DamageRecovery {
         step ->
             simulation.log(
                 "backup:restore --all: %s %s %s %s",
-                nameOf(step), step.action(), step.source(), step.note()));
+                nameOf(step), step.action(), step.source(), step.note().orElse("")));
     Operator.awaitCalm(simulation, List.of(operator));
     Reply<?> resumed = resumeTtl(request);
     if (!resumed.succeeded() && resumed.error().contains("swap")) {
@@ -260,7 +260,7 @@ final class DamageRecovery {
                 step ->
                     nameOf(step).equals(table.name)
                         && step.action() == DisasterRecovery.Action.BLOCKED
-                        && step.note().contains("--use"));
+                        && step.note().orElse("").contains("--use"));
   }
 
   private void requireLossReported(LiveTable table) {

@@ -140,7 +140,7 @@ final class Operator {
     for (InstanceState instance :
         elementsOf(site.call(server, BackendDirectory.class, BackendDirectory::instances))) {
       if (!instance.isServing()) {
-        follow(server, instance.problem());
+        follow(server, instance.problem().orElse(""));
       }
     }
   }

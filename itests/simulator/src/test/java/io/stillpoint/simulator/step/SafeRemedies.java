@@ -21,7 +21,7 @@ record SafeRemedies(Simulation simulation, Site site) {
   }
 
   private void acceptIfAsked(Server server, InstanceState instance) {
-    if (Operator.ACCEPT.matcher(instance.problem()).find()) {
+    if (Operator.ACCEPT.matcher(instance.problem().orElse("")).find()) {
       simulation.remedy(
           "instance:accept %s on %s".formatted(instance.name(), server),
           () ->

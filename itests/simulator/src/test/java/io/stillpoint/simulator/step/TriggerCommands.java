@@ -66,7 +66,7 @@ record TriggerCommands(Simulation simulation, Site site) {
           "trigger:accept " + trigger.id(),
           () -> site.run(Triggers.class, triggers -> triggers.acceptGap(trigger.id())));
       table.ifPresent(live -> live.trigger = live.trigger.map(this::withoutExpiredChanges));
-    } else if (trigger.problem().contains("trigger:delete")) {
+    } else if (trigger.problem().orElse("").contains("trigger:delete")) {
       delete(trigger.id());
     }
   }

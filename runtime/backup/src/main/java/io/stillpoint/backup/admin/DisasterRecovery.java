@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.Jobs;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public interface DisasterRecovery {
       @Nullable Instant earliest,
       @Nullable Instant latest,
       String folder,
-      String problem) {}
+      Optional<String> problem) {}
 
   /**
    * Selects what to recover.
@@ -92,10 +93,10 @@ public interface DisasterRecovery {
       List<String> settings,
       String pausedTtl,
       String job,
-      String note) {}
+      Optional<String> note) {}
 
   /** The plan for one access key. */
-  record KeyStep(String name, Action action, String note) {}
+  record KeyStep(String name, Action action, Optional<String> note) {}
 
   /**
    * What remains to do. The deployment and its last save are null if the store has no state.

@@ -37,7 +37,7 @@ public final class BackupStores {
   private final S3Connector s3;
   private final ConfigurationTracker status;
   private volatile @Nullable BackupSettings settings;
-  private volatile String problem = "";
+  private volatile @Nullable String problem;
 
   @Activate
   public BackupStores(BundleContext context, Map<String, ?> configuration) {
@@ -80,7 +80,7 @@ public final class BackupStores {
     try {
       BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
       settings = parsed;
-      problem = "";
+      problem = null;
       Optional<String> ignored = parsed.ignoredKeys(configuration);
       ignored.ifPresent(warning -> LOG.warn("{}: {}", BackupSettings.FILE, warning));
       status.accepted(ignored);
@@ -98,14 +98,15 @@ public final class BackupStores {
     status.close();
   }
 
-  /** Returns why the latest configuration was rejected, or an empty string. */
-  public String problem() {
-    return problem;
+  /** Returns why the latest configuration was rejected. */
+  public Optional<String> problem() {
+    return Optional.ofNullable(problem);
   }
 
   public BackupSettings settings() {
     if (settings == null) {
-      throw new BackupException(problem, true, null);
+      throw new BackupException(
+          problem().orElse("The backup store is not configured yet."), true, null);
     }
     return settings;
   }

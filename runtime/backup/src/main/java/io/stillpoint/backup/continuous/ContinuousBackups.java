@@ -69,7 +69,7 @@ public final class ContinuousBackups implements AutoCloseable {
    * @param lag the age of the latest restorable time or, if none is known, of the setting
    * @param problem why the last pass failed, or empty
    */
-  public record Status(TableDefinition table, Duration lag, String problem) {}
+  public record Status(TableDefinition table, Duration lag, Optional<String> problem) {}
 
   /**
    * An archive in the store.
@@ -77,7 +77,7 @@ public final class ContinuousBackups implements AutoCloseable {
    * @param window null if the manifest is damaged; only the end if the recovery period has passed
    * @param problem says which of these applies, or is empty
    */
-  public record Stored(String folder, @Nullable RecoveryWindow window, String problem) {
+  public record Stored(String folder, @Nullable RecoveryWindow window, Optional<String> problem) {
     /** Returns the archive's ID, which is the last part of its folder. */
     public String id() {
       return SourceFolder.parse(folder).id();
@@ -186,7 +186,8 @@ public final class ContinuousBackups implements AutoCloseable {
     boolean failing =
         status().stream()
             .anyMatch(
-                each -> each.table().id().equals(window.table().id()) && !each.problem().isEmpty());
+                each ->
+                    each.table().id().equals(window.table().id()) && each.problem().isPresent());
     String problem;
     if (archives.timelineOf(window).filter(timelines.superseded(Set.of())::contains).isPresent()) {
       problem =
@@ -240,7 +241,10 @@ public final class ContinuousBackups implements AutoCloseable {
             .map(this::describe);
     Stream<Stored> damaged =
         listing.damaged().stream()
-            .map(each -> new Stored(each.folder(), null, Throwables.message(each.problem())));
+            .map(
+                each ->
+                    new Stored(
+                        each.folder(), null, Optional.of(Throwables.message(each.problem()))));
     return Stream.concat(intact, damaged)
         .sorted(
             Comparator.comparing(archive -> SourceFolder.parse(archive.folder()).qualifiedTable()))
@@ -251,12 +255,13 @@ public final class ContinuousBackups implements AutoCloseable {
     String folder = archive.folder();
     return archive
         .window(clock.instant())
-        .map(window -> new Stored(folder, window, ""))
+        .map(window -> new Stored(folder, window, Optional.empty()))
         .orElse(
             new Stored(
                 folder,
                 RecoveryWindow.endOf(archive),
-                "The recovery period has passed. Only backup:restore --all can use it."));
+                Optional.of(
+                    "The recovery period has passed. Only backup:restore --all can use it.")));
   }
 
   /**
@@ -305,7 +310,9 @@ public final class ContinuousBackups implements AutoCloseable {
     return new Status(
         archiver.table(),
         Duration.between(latest, now),
-        archiver.asleep() ? idle.problem() : archiver.problem());
+        archiver.asleep()
+            ? idle.problem()
+            : Optional.of(archiver.problem()).filter(text -> !text.isEmpty()));
   }
 
   private Set<String> growingFolders() {

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Advances the latest restorable time of the tables whose archivers sleep, with one write to the
@@ -21,16 +23,16 @@ final class IdleArchives {
   private final ArchiverContext context;
   private final TablePoller<Archiver> poller;
   private int beats;
-  private volatile String problem = "";
+  private volatile @Nullable String problem;
 
   IdleArchives(ArchiverContext context, TablePoller<Archiver> poller) {
     this.context = context;
     this.poller = poller;
   }
 
-  /** Returns why the last beat failed, or an empty string. Thread-safe. */
-  String problem() {
-    return problem;
+  /** Returns why the last beat failed. Thread-safe. */
+  Optional<String> problem() {
+    return Optional.ofNullable(problem);
   }
 
   /** Publishes what the last surveys have found. Blocks. Calls must not overlap. */
@@ -48,7 +50,7 @@ final class IdleArchives {
       if (!idle.isEmpty()) {
         publish(idle);
       }
-      problem = "";
+      problem = null;
     } catch (BackupException | StorageException | ServiceException e) {
       problem = Throwables.message(e);
     }

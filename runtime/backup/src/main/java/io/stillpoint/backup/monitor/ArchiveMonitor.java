@@ -51,7 +51,7 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
     String warnings =
         archives.status().stream()
             .filter(
-                status -> !status.problem().isEmpty() || status.lag().abs().compareTo(MAX_LAG) > 0)
+                status -> status.problem().isPresent() || status.lag().abs().compareTo(MAX_LAG) > 0)
             .collect(Collectors.groupingBy(ContinuousBackups.Status::problem))
             .values()
             .stream()
@@ -77,7 +77,7 @@ public final class ArchiveMonitor implements MetricSource, HealthCheck {
             + status.lag().abs().toSeconds()
             + state
             + count
-            + status.problem())
+            + status.problem().orElse(""))
         .strip();
   }
 }

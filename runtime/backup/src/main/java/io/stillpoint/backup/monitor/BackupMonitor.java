@@ -99,17 +99,20 @@ public final class BackupMonitor implements MetricSource, HealthCheck {
   @Override
   public Result execute() {
     Set<String> problems = new LinkedHashSet<>(service.maintenance().problems());
-    problems.add(service.stores().problem());
+    service.stores().problem().ifPresent(problems::add);
     // The saver's message ends with its cause, which is often listed already. Show that only once.
-    problems.removeIf(saver.problem()::endsWith);
-    problems.add(saver.problem());
+    saver
+        .problem()
+        .ifPresent(
+            problem -> {
+              problems.removeIf(problem::endsWith);
+              problems.add(problem);
+            });
     try {
       problems.addAll(failures(service, host, BackupJob.Kind.BACKUP));
     } catch (StorageException | ServiceException | BackupException e) {
       problems.add(e.getMessage());
     }
-    // The stores and the saver report an empty string if they have no problem.
-    problems.remove("");
     return problems.isEmpty()
         ? new Result(Result.Status.OK, "No failed backups")
         : new Result(Result.Status.WARN, String.join(" ", problems));

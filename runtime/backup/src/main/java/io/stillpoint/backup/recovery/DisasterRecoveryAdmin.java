@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -158,22 +159,29 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
 
   private static KeyStep keyStep(String name, KeyRecovery.Outcome outcome, Mode mode) {
     return switch (outcome) {
-      case RESTORE -> new KeyStep(name, mode == Mode.APPLY ? Action.RESTORED : Action.RESTORE, "");
-      case PRESENT -> new KeyStep(name, Action.RESTORED, "");
-      case REVOKED -> new KeyStep(name, Action.SKIP, "It was revoked.");
+      case RESTORE ->
+          new KeyStep(
+              name, mode == Mode.APPLY ? Action.RESTORED : Action.RESTORE, Optional.empty());
+      case PRESENT -> new KeyStep(name, Action.RESTORED, Optional.empty());
+      case REVOKED -> new KeyStep(name, Action.SKIP, Optional.of("It was revoked."));
       case REVOKED_HERE ->
           new KeyStep(
               name,
               Action.SKIP,
-              "The store lists this server's key as revoked, so --yes revokes it.");
-      case NO_AUTH -> new KeyStep(name, Action.SKIP, "The server runs with --no-auth.");
+              Optional.of("The store lists this server's key as revoked, so --yes revokes it."));
+      case NO_AUTH ->
+          new KeyStep(name, Action.SKIP, Optional.of("The server runs with --no-auth."));
       case NAME_TAKEN ->
-          new KeyStep(name, Action.BLOCKED, "Another key has this name. Revoke that one first.");
+          new KeyStep(
+              name,
+              Action.BLOCKED,
+              Optional.of("Another key has this name. Revoke that one first."));
       case NEEDS_MASTER_KEY ->
           new KeyStep(
               name,
               Action.BLOCKED,
-              "Give its master key with --master-key-file. A server without keys accepts unsigned requests.");
+              Optional.of(
+                  "Give its master key with --master-key-file. A server without keys accepts unsigned requests."));
     };
   }
 

@@ -44,7 +44,7 @@ final class SourceSelector {
       TableName table,
       @Nullable RestoreSource source,
       SavedState.@Nullable Table saved,
-      String problem) {}
+      Optional<String> problem) {}
 
   private final BackupService service;
   private final Deployments deployments;
@@ -131,19 +131,19 @@ final class SourceSelector {
   private Choice choose(
       TableName name, List<RestoreSource> sources, SavedState.@Nullable Table saved) {
     if (chosenByOperator.containsKey(name)) {
-      return new Choice(name, chosenByOperator.get(name), saved, "");
+      return new Choice(name, chosenByOperator.get(name), saved, Optional.empty());
     }
     try {
       List<RestoreSource> ofTable = sourcesOfTableToRestore(sources, saved);
       RestoreSource latest = resolver.latest(withData(ofTable)).orElse(null);
       if (latest == null && !ofTable.isEmpty()) {
-        return new Choice(name, null, saved, "Its archive has no complete base copy.");
+        return new Choice(name, null, saved, Optional.of("Its archive has no complete base copy."));
       }
       // Damaged files do not matter if they can only be of a deleted table that is not wanted.
       boolean wanted = latest != null || saved != null || restoresUnlistedTables();
-      return new Choice(name, latest, saved, wanted ? describeDamage(name) : "");
+      return new Choice(name, latest, saved, wanted ? describeDamage(name) : Optional.empty());
     } catch (BackupException undecided) {
-      return new Choice(name, null, saved, Throwables.message(undecided));
+      return new Choice(name, null, saved, Optional.of(Throwables.message(undecided)));
     }
   }
 
@@ -152,7 +152,7 @@ final class SourceSelector {
     return state == null || includeDeleted;
   }
 
-  private String describeDamage(TableName name) {
+  private Optional<String> describeDamage(TableName name) {
     return listing.damaged().stream()
         .filter(damaged -> TableName.ofFolder(damaged.folder()).equals(name))
         .map(
@@ -160,7 +160,7 @@ final class SourceSelector {
                 damaged.problem().getMessage()
                     + " To use other data, choose it with --use, or remove "
                     + damaged.folder())
-        .collect(Collectors.joining(" "));
+        .reduce((a, b) -> a + " " + b);
   }
 
   /**

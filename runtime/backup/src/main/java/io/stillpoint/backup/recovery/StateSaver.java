@@ -54,7 +54,7 @@ public final class StateSaver {
   private final BackupService service;
   private final KeyRecovery keys;
   private final Scheduler scheduler;
-  private volatile String problem = "";
+  private volatile @Nullable String problem;
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable Deployment declarationSource;
@@ -74,9 +74,9 @@ public final class StateSaver {
     scheduler.repeat(this::run, INTERVAL, INTERVAL);
   }
 
-  /** Returns why the last pass failed, or an empty string. */
-  public String problem() {
-    return problem;
+  /** Returns why the last pass failed. */
+  public Optional<String> problem() {
+    return Optional.ofNullable(problem);
   }
 
   /** Runs one pass on the calling thread. */
@@ -86,10 +86,10 @@ public final class StateSaver {
       if (isInUse(store)) {
         save(store);
       }
-      problem = "";
+      problem = null;
     } catch (BackupException | StorageException | ServiceException e) {
       String found = "Cannot save the table settings and access keys: " + e.getMessage();
-      if (problem.isEmpty() && !scheduler.isClosed()) {
+      if (problem == null && !scheduler.isClosed()) {
         LOG.warn("{}", found);
       }
       problem = found;

@@ -96,8 +96,8 @@ final class TableRecovery {
     if (existing != null) {
       return describeExisting(existing, source);
     }
-    if (!choice.problem().isEmpty()) {
-      return step(Action.BLOCKED, choice.problem());
+    if (choice.problem().isPresent()) {
+      return step(Action.BLOCKED, choice.problem().get());
     }
     return restore(source, definition, mode);
   }
@@ -140,8 +140,8 @@ final class TableRecovery {
   }
 
   private TableStep explainMissingSource() {
-    if (!choice.problem().isEmpty()) {
-      return step(Action.BLOCKED, choice.problem());
+    if (choice.problem().isPresent()) {
+      return step(Action.BLOCKED, choice.problem().get());
     }
     if (choice.saved() != null) {
       return step(
@@ -169,7 +169,7 @@ final class TableRecovery {
     time = table.setting(RestoreSummary.SETTING).map(RestoreSummary::time).orElse(null);
     pausedTtl = table.setting(RestoreSummary.PAUSED_TTL).orElse("");
     if (existing.status() != TableStatus.CREATING) {
-      return step(Action.RESTORED, "");
+      return step(Action.RESTORED, List.of());
     }
     List<BackupJob> jobs =
         context.service().jobs().active(job -> job.table().id().equals(table.id()));
@@ -177,7 +177,7 @@ final class TableRecovery {
       return step(Action.BLOCKED, "Its restore has just ended. See job:list, and try again.");
     }
     jobId = jobs.get(jobs.size() - 1).id();
-    return step(Action.RESTORING, "");
+    return step(Action.RESTORING, List.of());
   }
 
   private TableStep restore(RestoreSource source, TableDefinition definition, Mode mode) {
@@ -187,13 +187,13 @@ final class TableRecovery {
     // A dry run also plans the table, so that it reports an invalid definition.
     TableDefinition table = planTable(source, definition);
     if (mode == Mode.DRY_RUN) {
-      return step(Action.RESTORE, String.join(" ", notes));
+      return step(Action.RESTORE, notes);
     }
     BackupJob job =
         withSource(context.service().newJob(BackupJob.Kind.RESTORE, table), source)
             .with(BackupJob.Parameter.SETTINGS, TableDocument.encode(definition).utf8());
     jobId = context.operations().startRestore(job, instance).id();
-    return step(Action.RESTORING, String.join(" ", notes));
+    return step(Action.RESTORING, notes);
   }
 
   /** Returns the ways in which the source's data may differ from the lost table. */
@@ -258,6 +258,10 @@ final class TableRecovery {
   }
 
   private TableStep step(Action action, String note) {
+    return step(action, List.of(note));
+  }
+
+  private TableStep step(Action action, List<String> notes) {
     RestoreSource source = choice.source();
     return new TableStep(
         choice.table().account(),
@@ -270,7 +274,7 @@ final class TableRecovery {
         settings,
         pausedTtl,
         jobId,
-        note);
+        notes.stream().reduce((a, b) -> a + " " + b));
   }
 
   private static SourceKind kindOf(@Nullable RestoreSource source) {

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Summarizes a backend instance. Properties that the backend did not declare are empty strings.
@@ -19,7 +20,7 @@ public record BackendSummary(
     String backend,
     String bundle,
     Status status,
-    String reason,
+    Optional<String> reason,
     boolean home,
     boolean durable,
     String scanOrder) {

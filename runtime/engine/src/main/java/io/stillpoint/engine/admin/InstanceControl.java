@@ -3,6 +3,7 @@ package io.stillpoint.engine.admin;
 import io.stillpoint.api.storage.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -19,7 +20,8 @@ public interface InstanceControl {
    * @param failed whether it is FAILED or was rejected, so that waiting is unlikely to help
    * @param problem why it is not serving; empty if it is
    */
-  record Instance(String name, boolean home, boolean inMemory, boolean failed, String problem) {
+  record Instance(
+      String name, boolean home, boolean inMemory, boolean failed, Optional<String> problem) {
     public boolean isServing() {
       return problem.isEmpty();
     }

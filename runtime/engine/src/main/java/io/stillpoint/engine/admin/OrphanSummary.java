@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -13,4 +14,5 @@ import java.util.OptionalLong;
  * @param problem an explanation if the search failed or the orphan is a whole table; otherwise
  *     empty
  */
-public record OrphanSummary(String instance, String name, OptionalLong bytes, String problem) {}
+public record OrphanSummary(
+    String instance, String name, OptionalLong bytes, Optional<String> problem) {}

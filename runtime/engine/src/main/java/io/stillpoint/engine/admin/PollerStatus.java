@@ -29,7 +29,7 @@ public record PollerStatus(
     List<Operation> operations,
     List<Backfill> backfills,
     List<Drop> drops,
-    String problem) {
+    Optional<String> problem) {
   /** Whether the poller has anything to do. */
   public enum State {
     IDLE,
@@ -57,7 +57,7 @@ public record PollerStatus(
       String table,
       String instance,
       Optional<Instant> due,
-      String problem) {}
+      Optional<String> problem) {}
 
   /**
    * A deferred drop.
@@ -100,5 +100,10 @@ public record PollerStatus(
    * @param problem the reason for waiting, or empty
    */
   public record Backfill(
-      String instance, String table, String index, long items, JobState state, String problem) {}
+      String instance,
+      String table,
+      String index,
+      long items,
+      JobState state,
+      Optional<String> problem) {}
 }

@@ -1,6 +1,8 @@
 package io.stillpoint.engine.admin;
 
 import io.stillpoint.protocol.error.ClientMessages;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Why work waits, fails or has ended badly. Code decides by the {@link #code}; the texts are only
@@ -42,6 +44,16 @@ public record Problem(Code code, String clientText, String operatorText) {
     return text.isEmpty() ? NONE : new Problem(code, ClientMessages.SEE_LOG, text);
   }
 
+  /** Creates a problem whose text only operators may read, or {@link #NONE} without a text. */
+  public static Problem forOperator(Code code, Optional<String> text) {
+    return text.map(present -> forOperator(code, present)).orElse(NONE);
+  }
+
+  /** Joins the descriptions of two problems, either of which may be absent. */
+  public static Optional<String> join(Optional<String> first, Optional<String> second) {
+    return Stream.concat(first.stream(), second.stream()).reduce((a, b) -> a + " " + b);
+  }
+
   /**
    * Describes a failure. {@code ClientMessages} decides what clients learn about it.
    *
@@ -53,6 +65,11 @@ public record Problem(Code code, String clientText, String operatorText) {
         ? of(Code.FAILURE, cause)
         : new Problem(
             Code.FAILURE, summary + " " + ClientMessages.SEE_LOG, summary + " Cause: " + cause);
+  }
+
+  /** Returns the text for operators, unless this is {@link #NONE}. */
+  public Optional<String> description() {
+    return exists() ? Optional.of(operatorText) : Optional.empty();
   }
 
   /** Returns whether this is not {@link #NONE}. */

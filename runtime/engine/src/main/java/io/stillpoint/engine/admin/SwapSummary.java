@@ -44,7 +44,7 @@ public record SwapSummary(
     Instant startedAt,
     Instant updatedAt,
     boolean needsRecovery,
-    String problem,
+    Optional<String> problem,
     List<JobAction> actions) {
 
   /** The state of a swap. */

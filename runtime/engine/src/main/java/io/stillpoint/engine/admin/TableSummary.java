@@ -1,5 +1,6 @@
 package io.stillpoint.engine.admin;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -20,7 +21,7 @@ public record TableSummary(
     OptionalLong indexes,
     OptionalLong items,
     OptionalLong bytes,
-    String problem) {
+    Optional<String> problem) {
   /** DynamoDB's TableStatus, or why it is unknown. The names appear in the shell and in JSON. */
   public enum Status {
     CREATING,

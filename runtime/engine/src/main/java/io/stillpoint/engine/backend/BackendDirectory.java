@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -226,7 +227,7 @@ public final class BackendDirectory {
         declared,
         registration.rejection() != null || !current,
         registration.verdict().kind(),
-        problem == null ? "" : problem);
+        Optional.ofNullable(problem));
   }
 
   /** Rejects all further leases when the engine stops. The backends keep running. */

@@ -53,7 +53,7 @@ public final class InstanceAdmission {
     return Optional.ofNullable(services.storage(instance))
         .map(Registration::verdict)
         .filter(verdict -> verdict.kind() == Verdict.Kind.REFUSED)
-        .map(Verdict::reason);
+        .flatMap(Verdict::reason);
   }
 
   /** Allows or stops calls to the leased service. Logs a new reason. */
@@ -62,9 +62,9 @@ public final class InstanceAdmission {
       return;
     }
     if (verdict.kind() == Verdict.Kind.REFUSED) {
-      LOG.warn("{}", verdict.reason());
-    } else if (!verdict.reason().isEmpty()) {
-      LOG.info("{}", verdict.reason());
+      verdict.reason().ifPresent(LOG::warn);
+    } else {
+      verdict.reason().ifPresent(LOG::info);
     }
     services.notifyListeners(lease.properties().name());
   }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.framework.Constants;
 
 /**
@@ -30,7 +31,7 @@ public record InstanceProperties(
     String configuration,
     String location,
     InstanceStatus status,
-    String reason,
+    Optional<String> reason,
     int concurrency,
     int permits,
     int slots,
@@ -77,7 +78,8 @@ public record InstanceProperties(
         text(properties, Constants.SERVICE_PID, ""),
         text(properties, IdentityFile.LOCATION, ""),
         choice(properties, BackendProperties.STATUS, InstanceStatus.SERVING),
-        text(properties, BackendProperties.STATUS_REASON, ""),
+        Optional.of(text(properties, BackendProperties.STATUS_REASON, ""))
+            .filter(declared -> !declared.isEmpty()),
         (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),
         (int) Math.max(0, number(properties, BackendProperties.PERMITS, 0)),
         slots > 0 ? slots : DEFAULT_SLOTS,

@@ -1,5 +1,7 @@
 package io.stillpoint.engine.backend;
 
+import java.util.Optional;
+
 /**
  * The state of one instance at a point in time.
  *
@@ -10,7 +12,10 @@ package io.stillpoint.engine.backend;
  * @param problem why the instance cannot be called; empty if it can
  */
 public record InstanceState(
-    InstanceProperties properties, boolean rejected, Verdict.Kind admission, String problem) {
+    InstanceProperties properties,
+    boolean rejected,
+    Verdict.Kind admission,
+    Optional<String> problem) {
   public String name() {
     return properties.name();
   }

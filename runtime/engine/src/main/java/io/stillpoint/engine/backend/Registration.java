@@ -143,7 +143,7 @@ final class Registration<S> {
     } else if (isAdmitted()) {
       problem = null;
     } else {
-      problem = verdict.reason().isEmpty() ? problemForClients() : verdict.reason();
+      problem = verdict.reason().orElseGet(this::problemForClients);
     }
   }
 
@@ -156,6 +156,6 @@ final class Registration<S> {
   }
 
   private String detail() {
-    return properties.reason().isEmpty() ? "" : " " + properties.reason();
+    return properties.reason().map(reason -> " " + reason).orElse("");
   }
 }

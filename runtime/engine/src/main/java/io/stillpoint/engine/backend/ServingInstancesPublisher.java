@@ -56,7 +56,7 @@ public final class ServingInstancesPublisher implements ServingInstances {
     String[] problems =
         directory.instances().stream()
             .filter(instance -> !instance.isServing())
-            .map(instance -> instance.name() + ": " + instance.problem())
+            .map(instance -> instance.name() + ": " + instance.problem().orElseThrow())
             .toArray(String[]::new);
     return FrameworkUtil.asDictionary(
         Map.of(INSTANCES, names, REJECTIONS, rejections, PROBLEMS, problems));

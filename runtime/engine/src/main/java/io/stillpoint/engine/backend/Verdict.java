@@ -1,16 +1,18 @@
 package io.stillpoint.engine.backend;
 
+import java.util.Optional;
+
 /**
  * Whether an instance's database is the expected one. Unlike a rejection, a verdict is reviewed
  * every few seconds.
  *
  * @param reason for the operator, and may name hosts or paths; can be empty unless refused
  */
-public record Verdict(Kind kind, String reason) {
-  public static final Verdict ADMITTED = new Verdict(Kind.ADMITTED, "");
+public record Verdict(Kind kind, Optional<String> reason) {
+  public static final Verdict ADMITTED = new Verdict(Kind.ADMITTED, Optional.empty());
 
   /** The verdict on a service that has just been registered. */
-  static final Verdict UNVERIFIED = pending("");
+  static final Verdict UNVERIFIED = new Verdict(Kind.PENDING, Optional.empty());
 
   /** The possible verdicts. Only an admitted instance serves. */
   public enum Kind {
@@ -22,10 +24,10 @@ public record Verdict(Kind kind, String reason) {
   }
 
   public static Verdict pending(String reason) {
-    return new Verdict(Kind.PENDING, reason);
+    return new Verdict(Kind.PENDING, Optional.of(reason));
   }
 
   public static Verdict refused(String reason) {
-    return new Verdict(Kind.REFUSED, reason);
+    return new Verdict(Kind.REFUSED, Optional.of(reason));
   }
 }

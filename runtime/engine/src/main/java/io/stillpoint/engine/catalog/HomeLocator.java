@@ -44,8 +44,8 @@ final class HomeLocator {
   /** Whether the store may have a marker, so that it must be located before its next use. */
   private volatile boolean inDoubt;
 
-  /** Why the markers last led nowhere, or empty. */
-  private volatile String problem = "";
+  /** Why the markers last led nowhere, or null. */
+  private volatile @Nullable String problem;
 
   HomeLocator(
       BackendDirectory backends,
@@ -79,7 +79,7 @@ final class HomeLocator {
   /** Fails like {@link #lease} if the store is known to be unavailable. Does not block. */
   void requireAvailable() {
     String current = problem;
-    if (!current.isEmpty()) {
+    if (current != null) {
       throw new ServiceException(ErrorType.SERVICE_UNAVAILABLE, current);
     }
     leaseVerified().close();
@@ -118,7 +118,7 @@ final class HomeLocator {
     inDoubt = false;
     try {
       String found = follow(start, null, MAX_HOPS, deadline);
-      problem = "";
+      problem = null;
       if (!found.equals(home.get())) {
         LOG.info("The metadata store is on the instance '{}', not on '{}'", found, home.get());
         relocate.accept(found);

@@ -3,6 +3,7 @@ package io.stillpoint.engine.catalog;
 import static io.stillpoint.engine.codec.FieldType.BINARY;
 import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
 import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
@@ -40,8 +41,8 @@ public record SwapRecord(
     long cutovers,
     Instant startedAt,
     Instant changedAt,
-    String problem,
-    String waitReason,
+    Optional<String> problem,
+    Optional<String> waitReason,
     long revision) {
   private static final int FORMAT = 3;
 
@@ -124,14 +125,15 @@ public record SwapRecord(
   }
 
   /** Returns this record in another state, with every table PENDING. */
-  public SwapRecord withState(State next, String reason, Instant now) {
+  public SwapRecord withState(State next, Optional<String> reason, Instant now) {
     List<Member> reset =
         members.stream().map(member -> member.with(SwapPhase.PENDING, member.progress())).toList();
-    return new SwapRecord(id, account, reset, next, cutovers, startedAt, now, reason, "", revision);
+    return new SwapRecord(
+        id, account, reset, next, cutovers, startedAt, now, reason, Optional.empty(), revision);
   }
 
   /** Returns this record with one member replaced. */
-  public SwapRecord with(Member changed, String newProblem, String wait) {
+  public SwapRecord with(Member changed, Optional<String> newProblem, Optional<String> wait) {
     List<Member> all =
         members.stream().map(old -> old.table().equals(changed.table()) ? changed : old).toList();
     return new SwapRecord(
@@ -151,7 +153,16 @@ public record SwapRecord(
     List<Member> moved = members.stream().map(Member::reversed).toList();
 
     return new SwapRecord(
-        id, account, moved, State.CUT_OVER, cutovers + 1, startedAt, now, "", "", revision);
+        id,
+        account,
+        moved,
+        State.CUT_OVER,
+        cutovers + 1,
+        startedAt,
+        now,
+        Optional.empty(),
+        Optional.empty(),
+        revision);
   }
 
   Bytes encode() {
@@ -176,8 +187,8 @@ public record SwapRecord(
               fields.required("cutovers", LONG, SwapRecord::cutovers),
               fields.required("started", EPOCH_MILLIS, SwapRecord::startedAt),
               fields.required("changed", EPOCH_MILLIS, SwapRecord::changedAt),
-              fields.required("problem", TEXT, SwapRecord::problem),
-              fields.required("waitReason", TEXT, SwapRecord::waitReason),
+              fields.required("problem", OPTIONAL_TEXT, SwapRecord::problem),
+              fields.required("waitReason", OPTIONAL_TEXT, SwapRecord::waitReason),
               revision);
         });
   }

@@ -38,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,7 +176,7 @@ public final class ChangeLogs implements AutoCloseable {
       String upkeepProblem = status.task().upkeepProblem;
       if (lag.compareTo(MAX_LAG) > 0) {
         problems.add((log + "is " + lag.toSeconds() + " s behind. " + status.problem()).strip());
-      } else if (!upkeepProblem.isEmpty()) {
+      } else if (upkeepProblem != null) {
         problems.add(log + "keeps growing, because it cannot be trimmed. " + upkeepProblem);
       }
     }
@@ -207,8 +208,8 @@ public final class ChangeLogs implements AutoCloseable {
     /** Spaces out failing fences, because each attempt can hold up the table's writers. */
     private Countdown nextUpkeep = backends.clock().after(Duration.ZERO);
 
-    /** Why the last fence or trim failed, or empty. */
-    private volatile String upkeepProblem = "";
+    /** Why the last fence or trim failed, or null. */
+    private volatile @Nullable String upkeepProblem;
 
     /** The end of the log, as a chunk number, when the last run began. */
     private long lastEnd;
@@ -248,7 +249,7 @@ public final class ChangeLogs implements AutoCloseable {
       if (!caughtUp || moreUpkeep) {
         return NextRun.after(Duration.ZERO);
       }
-      if (idle && nothingToSequence && upkeepProblem.isEmpty() && !awaitsFence(log, head)) {
+      if (idle && nothingToSequence && upkeepProblem == null && !awaitsFence(log, head)) {
         idlePasses = 0;
         return NextRun.caughtUp(INTERVAL, sealed ? NextRun.NEVER : untilTrim(log));
       }
@@ -275,7 +276,7 @@ public final class ChangeLogs implements AutoCloseable {
 
     /** Returns whether the next run should follow at once. */
     private boolean fenceOrTrim(ChangeLog log, LogHead head) {
-      upkeepProblem = "";
+      upkeepProblem = null;
       try {
         boolean deletedEntriesSlowReads = !backends.purgesDeletedEntries(log.table().instance());
         boolean swapping = log.table().definition().swap() != null;

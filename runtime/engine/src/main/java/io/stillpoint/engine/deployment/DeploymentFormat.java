@@ -3,6 +3,7 @@ package io.stillpoint.engine.deployment;
 import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
@@ -71,7 +72,7 @@ final class DeploymentFormat {
               fields.required("started", ISO_TIME, Rollout::started),
               fields.required("state", enumOf(Rollout.State.class), Rollout::state),
               fields.required("servers", listOf(TEXT), Rollout::servers),
-              fields.required("problem", TEXT, Rollout::problem));
+              fields.required("problem", OPTIONAL_TEXT, Rollout::problem));
 
   private static final Layout<Operator> OPERATOR =
       fields ->
@@ -119,7 +120,7 @@ final class DeploymentFormat {
                   fields.required("rollout", TEXT, Receipt::rollout),
                   fields.required("state", enumOf(Rollout.State.class), Receipt::state),
                   fields.required("outcome", enumOf(Receipt.Outcome.class), Receipt::outcome),
-                  fields.required("problem", TEXT, Receipt::problem)));
+                  fields.required("problem", OPTIONAL_TEXT, Receipt::problem)));
 
   private DeploymentFormat() {}
 

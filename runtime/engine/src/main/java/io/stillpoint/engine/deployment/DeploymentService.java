@@ -189,7 +189,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
             Receipt own = reconciler.begin(basis.current(), change, terms, jar);
             enqueue(own.rollout());
             if (own.outcome() == Receipt.Outcome.FAILED) {
-              throw new AdminException(own.problem());
+              throw new AdminException(own.describeFailure());
             }
             return own.rollout();
           } catch (StorageException | ServiceException e) {

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param state that of the rollout during the turn
  * @param problem empty unless the turn has failed
  */
-record Receipt(String rollout, Rollout.State state, Outcome outcome, String problem) {
+record Receipt(String rollout, Rollout.State state, Outcome outcome, Optional<String> problem) {
   private static final String COLLECTION = "receipt";
   private static final int MAX_PROBLEM_LENGTH = 1_000;
 
@@ -23,9 +23,21 @@ record Receipt(String rollout, Rollout.State state, Outcome outcome, String prob
     FAILED
   }
 
-  static Receipt of(Rollout turn, Outcome outcome, String problem) {
+  static Receipt of(Rollout turn, Outcome outcome) {
+    return new Receipt(turn.id(), turn.state(), outcome, Optional.empty());
+  }
+
+  static Receipt failed(Rollout turn, String problem) {
     return new Receipt(
-        turn.id(), turn.state(), outcome, AuditEvent.cut(problem, MAX_PROBLEM_LENGTH));
+        turn.id(),
+        turn.state(),
+        Outcome.FAILED,
+        Optional.of(AuditEvent.cut(problem, MAX_PROBLEM_LENGTH)));
+  }
+
+  /** Explains a failed turn. A receipt is not signed, so it may lack its problem. */
+  String describeFailure() {
+    return problem.orElse("It gave no reason.");
   }
 
   /** Reads the receipt of a rollout's current turn. Blocks, and fails as {@link Metadata} does. */

@@ -109,7 +109,7 @@ final class Reconciler {
             clock.instant(),
             Rollout.State.APPLYING,
             List.of(self),
-            "");
+            Optional.empty());
     DeploymentRecord started =
         store.update(
             record -> {
@@ -193,7 +193,7 @@ final class Reconciler {
       // The change itself may have crashed the server, and would then crash the others.
       receipt =
           interrupted && rollout.isRevertible()
-              ? Receipt.of(rollout, Receipt.Outcome.FAILED, "It restarted during its turn.")
+              ? Receipt.failed(rollout, "It restarted during its turn.")
               : attempt(record, rollout);
       lastTurn = receipt;
     }
@@ -208,16 +208,16 @@ final class Reconciler {
           JarRepository.digests(List.of(rollout.change(), rollout.replaced()))
               .forEach(jars::publish);
         }
-        Receipt.of(rollout, Receipt.Outcome.STARTED, "").store(store.metadata(), self);
+        Receipt.of(rollout, Receipt.Outcome.STARTED).store(store.metadata(), self);
         apply(record, rollout.change(), rollout.terms());
       } else {
         Terms terms = new Terms(Occasion.CATCH_UP, rollout.terms().discard());
         Optional.ofNullable(wanted(record).get(rollout.change().key()))
             .ifPresent(earlier -> apply(record, earlier, terms));
       }
-      return Receipt.of(rollout, Receipt.Outcome.SUCCEEDED, "");
+      return Receipt.of(rollout, Receipt.Outcome.SUCCEEDED);
     } catch (RuntimeException e) {
-      return Receipt.of(rollout, Receipt.Outcome.FAILED, Throwables.message(e));
+      return Receipt.failed(rollout, Throwables.message(e));
     }
   }
 

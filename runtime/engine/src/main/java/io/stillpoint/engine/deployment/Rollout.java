@@ -4,8 +4,10 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.engine.admin.JobState;
+import io.stillpoint.engine.admin.Problem;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +27,7 @@ record Rollout(
     Instant started,
     State state,
     List<String> servers,
-    String problem) {
+    Optional<String> problem) {
 
   /** The names are stored. */
   enum State implements JobState {
@@ -59,7 +61,8 @@ record Rollout(
   }
 
   Rollout passTo(String server) {
-    return with(state, Stream.concat(servers.stream(), Stream.of(server)).toList(), "");
+    return with(
+        state, Stream.concat(servers.stream(), Stream.of(server)).toList(), Optional.empty());
   }
 
   /** Returns whether a server that has applied the change cannot or must not return. */
@@ -72,39 +75,32 @@ record Rollout(
   }
 
   Rollout withProblem(String reason) {
-    return with(state, servers, reason);
+    return with(state, servers, Optional.of(reason));
   }
 
   Rollout complete() {
-    return with(State.COMPLETED, servers, "");
+    return with(State.COMPLETED, servers, Optional.empty());
   }
 
   Rollout revert(String reason) {
-    return with(State.REVERTING, servers, reason);
+    return with(State.REVERTING, servers, Optional.of(reason));
   }
 
   /**
    * Returns the turn to the server before. The note says why this one has not reverted, or is
    * empty.
    */
-  Rollout passBack(String note) {
+  Rollout passBack(Optional<String> note) {
     return with(
         servers.size() == 1 ? State.FAILED : state, servers.subList(0, servers.size() - 1), note);
   }
 
   Rollout abandon(String reason) {
-    return with(State.FAILED, List.of(), reason);
+    return with(State.FAILED, List.of(), Optional.of(reason));
   }
 
-  private Rollout with(State next, List<String> reached, String addedProblem) {
+  private Rollout with(State next, List<String> reached, Optional<String> addedProblem) {
     return new Rollout(
-        id,
-        change,
-        replaced,
-        terms,
-        started,
-        next,
-        reached,
-        (problem + " " + addedProblem).strip());
+        id, change, replaced, terms, started, next, reached, Problem.join(problem, addedProblem));
   }
 }

@@ -106,8 +106,8 @@ final class RolloutHandler implements JobHandler {
     if (receipt != null && receipt.outcome() == Receipt.Outcome.FAILED) {
       // What has not worked anywhere is not taken further, even if it only rolls forward.
       return untried
-          ? fail(rollout, receipt.problem())
-          : failOrPassOn(rollout, remaining, receipt.problem());
+          ? fail(rollout, receipt.describeFailure())
+          : failOrPassOn(rollout, remaining, receipt.describeFailure());
     }
     boolean stopped = !running.contains(rollout.currentServer());
     if (!stopped && !current.limit().hasPassed()) {
@@ -136,7 +136,7 @@ final class RolloutHandler implements JobHandler {
 
   private static Rollout passOn(Rollout rollout, List<String> remaining) {
     if (rollout.state() == Rollout.State.REVERTING) {
-      return rollout.passBack("");
+      return rollout.passBack(Optional.empty());
     }
     return remaining.isEmpty() ? rollout.complete() : rollout.passTo(remaining.get(0));
   }
@@ -145,6 +145,6 @@ final class RolloutHandler implements JobHandler {
     String server = "Server " + rollout.currentServer();
     return rollout.state() == Rollout.State.APPLYING
         ? rollout.revert(server + ": " + reason + " The servers were told to revert.")
-        : rollout.passBack(server + " has not reverted: " + reason);
+        : rollout.passBack(Optional.of(server + " has not reverted: " + reason));
   }
 }

@@ -66,7 +66,8 @@ record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind
   }
 
   private static JobDescription describe(Rollout rollout) {
-    boolean incomplete = rollout.state() == Rollout.State.COMPLETED && !rollout.problem().isEmpty();
+    boolean incomplete =
+        rollout.state() == Rollout.State.COMPLETED && rollout.problem().isPresent();
     String outlook =
         incomplete ? " The change only rolls forward, so such servers keep trying." : "";
     JobDescription description =
@@ -76,7 +77,9 @@ record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind
                 incomplete ? Rollout.State.FAILED : rollout.state())
             .id(rollout.id())
             .startedAt(rollout.started())
-            .problem(Problem.forOperator(Problem.Code.FAILURE, rollout.problem() + outlook))
+            .problem(
+                Problem.forOperator(
+                    Problem.Code.FAILURE, rollout.problem().map(text -> text + outlook)))
             .actions(rollout.isRevertible() ? List.of(JobAction.CANCEL) : List.of());
     return rollout.isActive()
         ? description

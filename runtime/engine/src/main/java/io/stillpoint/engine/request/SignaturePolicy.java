@@ -10,6 +10,6 @@ public record SignaturePolicy(boolean required) {
   /** The framework property that is true if unsigned requests may arrive on any address. */
   public static final String NO_AUTH = "stillpoint.noAuth";
 
-  /** The service property that says why the server must not start; empty if it may. */
+  /** The service property that says why the server must not start; absent if it may. */
   public static final String REFUSAL = "stillpoint.refusal";
 }

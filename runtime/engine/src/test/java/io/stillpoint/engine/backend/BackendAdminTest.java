@@ -39,6 +39,6 @@ class BackendAdminTest {
         new BackendAdmin(directory, new SettingsSource(EngineSettings.DEFAULT), id -> "").list();
 
     assertEquals(BackendSummary.Status.SERVING, rows.get(0).status());
-    assertEquals("The database refuses writes: its disk is full.", rows.get(0).reason());
+    assertEquals("The database refuses writes: its disk is full.", rows.get(0).reason().orElse(""));
   }
 }

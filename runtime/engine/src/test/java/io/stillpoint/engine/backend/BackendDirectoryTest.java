@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -112,11 +113,11 @@ class BackendDirectoryTest {
     }
     List<InstanceState> states = directory.instances();
     assertEquals(2, states.size());
-    assertEquals("", states.get(0).problem());
+    assertEquals(Optional.empty(), states.get(0).problem());
     assertEquals(
         "A second StorageEngine registered as instance 'local' and is ignored while the"
             + " first is registered; rename one of them.",
-        states.get(1).problem());
+        states.get(1).problem().orElse(""));
 
     directory.services().removeStorage(first.service);
     assertTrue(first.aborted.await(10, TimeUnit.SECONDS), "waited for abort of the first");

@@ -16,6 +16,7 @@ import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.json.Json;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,8 +52,8 @@ class CatalogGoldenTest {
             1,
             day(1),
             day(2),
-            "why",
-            "busy",
+            Optional.of("why"),
+            Optional.of("busy"),
             7),
         stored -> SwapRecord.decode(stored, 7),
         SwapRecord::encode);

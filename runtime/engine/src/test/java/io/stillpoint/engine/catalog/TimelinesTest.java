@@ -471,7 +471,7 @@ class TimelinesTest {
   }
 
   private static String problem(Server server) {
-    return server.backends.instances().get(0).problem();
+    return server.backends.instances().get(0).problem().orElse("");
   }
 
   private TestBackend empty() {

@@ -13,6 +13,7 @@ import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Permission;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class DeploymentRecordTest {
           day(1),
           Rollout.State.COMPLETED,
           List.of("s1"),
-          "");
+          Optional.empty());
 
   @Test
   void keepsStoredFormats() {
@@ -43,9 +44,7 @@ class DeploymentRecordTest {
         new Revision(2, "b", List.of("a"), content),
         DeploymentFormat.REVISION);
     assertSameBytes(
-        "rollout-receipt.json",
-        Receipt.of(ROLLOUT, Receipt.Outcome.FAILED, "No."),
-        DeploymentFormat.RECEIPT);
+        "rollout-receipt.json", Receipt.failed(ROLLOUT, "No."), DeploymentFormat.RECEIPT);
     assertSameBytes(
         "applied-declarations.json",
         AppliedState.EMPTY

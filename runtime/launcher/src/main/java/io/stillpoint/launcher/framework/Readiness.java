@@ -280,9 +280,9 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
           name + ", which no backend has registered. " + missingHomeAdvice());
     }
     InstanceStatus status = InstanceStatus.of(reference);
-    String reason = text(reference, "stillpoint.status.reason");
+    Optional<String> reason = reason(reference, "stillpoint.status.reason");
     if (status == InstanceStatus.FAILED) {
-      throw new LaunchException(ExitStatus.STORAGE, name + " has failed: " + reason);
+      throw new LaunchException(ExitStatus.STORAGE, name + " has failed: " + reason.orElse(""));
     }
     return new State(
         ExitStatus.STORAGE,
@@ -369,10 +369,10 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
 
   private State engine() throws LaunchException {
     ServiceReference<?> instances = find(SERVING_INSTANCES, null);
-    String rejection = aboutHome(instances, "stillpoint.engine.rejections");
-    if (!rejection.isEmpty()) {
+    Optional<String> rejection = aboutHome(instances, "stillpoint.engine.rejections");
+    if (rejection.isPresent()) {
       throw new LaunchException(
-          ExitStatus.STORAGE, "refusing the home instance " + home + ": " + rejection);
+          ExitStatus.STORAGE, "refusing the home instance " + home + ": " + rejection.get());
     }
     if (find(REQUEST_HANDLER, null) == null) {
       return new State(
@@ -395,23 +395,22 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
         : keys;
   }
 
-  /** Returns the home instance's reason in a property that lists {@code NAME: REASON}, or "". */
-  private String aboutHome(@Nullable ServiceReference<?> instances, String property) {
+  /** Returns the home instance's reason in a property that lists {@code NAME: REASON}. */
+  private Optional<String> aboutHome(@Nullable ServiceReference<?> instances, String property) {
     String prefix = home + ": ";
     return instances != null && instances.getProperty(property) instanceof String[] entries
         ? Stream.of(entries)
             .filter(entry -> entry.startsWith(prefix))
             .map(entry -> entry.substring(prefix.length()))
             .findFirst()
-            .orElse("")
-        : "";
+        : Optional.empty();
   }
 
   /** Waits for the engine's verdict on {@code --no-auth} or a supplied key, if there is either. */
   private State keys() throws LaunchException {
     ServiceReference<?> policy = find(SIGNATURE_POLICY, null);
-    if (policy != null && !text(policy, "stillpoint.refusal").isEmpty()) {
-      throw new LaunchException(ExitStatus.USAGE, text(policy, "stillpoint.refusal"));
+    if (policy != null && policy.getProperty("stillpoint.refusal") instanceof String refusal) {
+      throw new LaunchException(ExitStatus.USAGE, refusal);
     }
     boolean asked = Boolean.parseBoolean(context.getProperty(NO_AUTH)) || SuppliedKey.isPresent();
     return new State(
@@ -425,9 +424,10 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
           ExitStatus.ENDPOINT, false, "the HTTP endpoint, which is not registered yet");
     }
     EndpointStatus status = EndpointStatus.of(reference);
-    String reason = text(reference, "stillpoint.http.reason");
+    Optional<String> reason = reason(reference, "stillpoint.http.reason");
     if (status == EndpointStatus.FAILED) {
-      throw new LaunchException(ExitStatus.ENDPOINT, "the endpoint cannot listen: " + reason);
+      throw new LaunchException(
+          ExitStatus.ENDPOINT, "the endpoint cannot listen: " + reason.orElse(""));
     }
     return status == EndpointStatus.LISTENING
         ? new State(ExitStatus.ENDPOINT, true, text(reference, "stillpoint.http.address"))
@@ -450,8 +450,13 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     return Objects.toString(reference.getProperty(property), "");
   }
 
-  private static String withReason(String reason) {
-    return reason.isEmpty() ? "" : " (" + reason + ")";
+  /** Reads a property that a service may leave out or leave blank. */
+  private static Optional<String> reason(ServiceReference<?> reference, String property) {
+    return Optional.of(text(reference, property)).filter(declared -> !declared.isEmpty());
+  }
+
+  private static String withReason(Optional<String> reason) {
+    return reason.map(text -> " (" + text + ")").orElse("");
   }
 
   /** Escapes a value for an OSGi filter (RFC 4515). */

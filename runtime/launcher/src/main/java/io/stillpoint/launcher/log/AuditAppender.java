@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.ContextBase;
 import ch.qos.logback.core.status.Status;
 import io.stillpoint.server.audit.AuditEvent;
 import io.stillpoint.server.config.ServerKeys;
@@ -34,6 +35,9 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
   private final Appender<ILoggingEvent> changes;
   private final Appender<ILoggingEvent> data;
 
+  /** Only the audit files use this context, so each failure that it reports is theirs. */
+  private final ContextBase fileContext = new ContextBase();
+
   /**
    * By verified user, or "" for all others, so that a flood cannot hide what another user tried.
    */
@@ -45,7 +49,7 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
     this.logger = logger;
     this.terminal = terminal;
     setContext(logger.getLoggerContext());
-    context.getStatusManager().add(status -> reportFailure(status, folder.resolve("audit")));
+    fileContext.getStatusManager().add(AuditAppender::reportFailure);
     changes = open(folder.resolve("audit"), settings);
     data = open(folder.resolve("audit-data"), settings);
     Future<?> unused =
@@ -58,12 +62,9 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
                 TimeUnit.SECONDS);
   }
 
-  /**
-   * Logback keeps its own failures, such as a full disk, to itself. Only the text of a status tells
-   * which file it concerns.
-   */
-  private static void reportFailure(Status status, Path files) {
-    if (status.getLevel() == Status.ERROR && status.getMessage().contains(files.toString())) {
+  /** Logback keeps its own failures, such as a full disk, to itself. */
+  private static void reportFailure(Status status) {
+    if (status.getLevel() == Status.ERROR) {
       LoggerFactory.getLogger(AuditAppender.class)
           .error("Audit records are being lost: {}", status.getMessage(), status.getThrowable());
     }
@@ -76,7 +77,7 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
     encoder.start();
     int days = limit(settings, ServerKeys.AUDIT_RETENTION_DAYS);
     return LogFiles.open(
-        context, name, encoder, days, limit(settings, ServerKeys.AUDIT_RETENTION_MIB));
+        fileContext, name, encoder, days, limit(settings, ServerKeys.AUDIT_RETENTION_MIB));
   }
 
   /** The engine reports an invalid value. Until it is corrected, keep too much, not too little. */
@@ -160,5 +161,6 @@ final class AuditAppender extends AppenderBase<ILoggingEvent> {
     super.stop();
     changes.stop();
     data.stop();
+    fileContext.stop();
   }
 }

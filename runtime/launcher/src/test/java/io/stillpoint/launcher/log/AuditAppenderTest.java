@@ -54,6 +54,14 @@ class AuditAppenderTest {
   }
 
   @Test
+  void reportsUnwritableFileInServerLog() throws IOException {
+    Files.createDirectory(folder.resolve("audit.log"));
+    run(Map.of(), () -> new AuditEvent(ADA, "DeleteTable", "T", Result.DONE).record());
+    String log = Files.readString(folder.resolve("stillpoint.log"));
+    assertTrue(log.contains("Audit records are being lost"), log);
+  }
+
+  @Test
   void summarizesFloodsWithoutLosingChangesOrCounts() throws IOException {
     run(
         Map.of(),

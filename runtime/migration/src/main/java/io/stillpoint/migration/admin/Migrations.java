@@ -58,7 +58,7 @@ public interface Migrations {
       long readUnits,
       Duration time,
       List<String> notes,
-      String blocker) {}
+      Optional<String> blocker) {}
 
   /** What a migration is doing. */
   enum State implements JobState {
@@ -120,7 +120,7 @@ public interface Migrations {
       Optional<Instant> compared,
       long differences,
       Duration comparisonTime,
-      String problem,
+      Optional<String> problem,
       Problem.Code problemCode,
       boolean stalled,
       List<String> notes,

@@ -73,7 +73,7 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
    *
    * @param error why the file is unreadable, in which case it has no values; otherwise empty
    */
-  private record Reading(ConfigurationFile file, long modified, String error) {}
+  private record Reading(ConfigurationFile file, long modified, Optional<String> error) {}
 
   private final Configurations configurations;
   private final ConfigurationFolders folders;
@@ -239,12 +239,12 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       long modified = path.toFile().lastModified();
       try {
         ConfigurationFile file = folders.read(path);
-        files.add(new Reading(file, modified, ""));
+        files.add(new Reading(file, modified, Optional.empty()));
       } catch (IOException e) {
         String reason =
             e instanceof FileSystemException ? "Check its owner and mode." : e.getMessage();
         ConfigurationFile empty = new ConfigurationFile(path.getFileName().toString(), Map.of());
-        files.add(new Reading(empty, modified, "The file cannot be read. " + reason));
+        files.add(new Reading(empty, modified, Optional.of("The file cannot be read. " + reason)));
       }
     }
     return files;
@@ -263,17 +263,21 @@ public final class ConfigurationWatcher implements ConfigurationFiles {
       ConfigurationFile file = reading.file();
       Running running = pairing.byFile().get(reading);
       Optional<String> refusal;
-      if (!reading.error().isEmpty()) {
-        refusal = Optional.of(reading.error());
+      if (reading.error().isPresent()) {
+        refusal = reading.error();
       } else if (running != null && running.file().equals(file)) {
         refusal = Optional.empty();
       } else if (running != null && isSameInstance(running.file(), file)) {
         pending.add(reading);
-        refusal =
+        InstanceUpdate.State state =
             updates
                 .computeIfAbsent(
                     reading, key -> new InstanceUpdate(configurations, engine, guard, file))
                 .advance(running, loader);
+        refusal =
+            state instanceof InstanceUpdate.State.Refused refused
+                ? Optional.of(refused.reason())
+                : Optional.empty();
       } else {
         refusal = apply(running, file);
       }

@@ -61,6 +61,18 @@ final class InstanceUpdate implements AutoCloseable {
   /** Why the update has failed for good, or null. */
   private @Nullable String failure;
 
+  /** How far the update has come. */
+  sealed interface State {
+    /** The running configuration equals the file. */
+    record Applied() implements State {}
+
+    /** It is too early to tell. */
+    record Pending() implements State {}
+
+    /** The file is not in effect, for a reason that the operator should see. */
+    record Refused(String reason) implements State {}
+  }
+
   /** What a trial has shown so far. */
   private sealed interface TrialResult {
     /** The instance may move to the new settings. */
@@ -93,18 +105,17 @@ final class InstanceUpdate implements AutoCloseable {
    *
    * @param running the configuration of the same instance and backend
    * @param loader applies the file if the instance does not serve
-   * @return why the file is not in effect; empty if it is, or if it is too early to tell
    */
-  Optional<String> advance(Running running, ConfigurationLoader loader)
+  State advance(Running running, ConfigurationLoader loader)
       throws IOException, InterruptedException {
     if (failure != null) {
-      return Optional.of(failure);
+      return new State.Refused(failure);
     }
     ServiceReference<StorageEngine> current = currentService().orElse(null);
     if (current == null || configurations.isUnusable(running)) {
       // There is nothing to keep. The engine still verifies the database before it admits it.
       loader.load(running, file);
-      return Optional.empty();
+      return new State.Applied();
     }
     boolean serving = isServing(current);
     boolean durable = Boolean.parseBoolean(text(current, BackendProperties.DURABLE));
@@ -125,25 +136,25 @@ final class InstanceUpdate implements AutoCloseable {
       }
       TrialResult result = checkTrial(trial, quiet);
       if (result instanceof TrialResult.Pending) {
-        return Optional.empty();
+        return new State.Pending();
       }
       if (result instanceof TrialResult.Blocked blocked) {
-        return Optional.of(blocked.reason());
+        return new State.Refused(blocked.reason());
       }
       if (result instanceof TrialResult.Rejected rejected) {
-        fail(rejected.reason());
-        return Optional.of(rejected.reason());
+        return fail(rejected.reason());
       }
     }
     close();
     if (!serving) {
       loader.load(running, file);
-    } else if (!durable && guard.holdsData(name)) {
-      fail("The change needs a restart of the instance, which would lose its data in memory.");
-    } else {
-      restart(running, current);
+      return new State.Applied();
     }
-    return Optional.ofNullable(failure);
+    if (!durable && guard.holdsData(name)) {
+      return fail(
+          "The change needs a restart of the instance, which would lose its data in memory.");
+    }
+    return restart(running, current);
   }
 
   /**
@@ -190,8 +201,9 @@ final class InstanceUpdate implements AutoCloseable {
       return new TrialResult.Passed();
     }
     if (storage == null || !reportsServing(storage)) {
-      String reason = storage == null ? "" : text(storage, BackendProperties.STATUS_REASON);
-      if (!reason.isEmpty()) {
+      if (storage != null
+          && storage.getProperty(BackendProperties.STATUS_REASON) instanceof String reason
+          && !reason.isEmpty()) {
         return new TrialResult.Blocked(reason);
       }
       return patience.hasPassed()
@@ -218,7 +230,7 @@ final class InstanceUpdate implements AutoCloseable {
     }
   }
 
-  private void restart(Running running, ServiceReference<StorageEngine> current)
+  private State restart(Running running, ServiceReference<StorageEngine> current)
       throws IOException, InterruptedException {
     guard.stamp(name);
     InstanceControl.Suspension suspension;
@@ -226,7 +238,7 @@ final class InstanceUpdate implements AutoCloseable {
       suspension = engine.suspend(name);
     } catch (IllegalStateException e) {
       // The bundle is being updated. The next call tries again.
-      return;
+      return new State.Pending();
     }
     String from = text(current, IdentityFile.LOCATION);
     try (suspension) {
@@ -234,19 +246,20 @@ final class InstanceUpdate implements AutoCloseable {
       Running changed = configurations.replace(running, file);
       Optional<String> problem = awaitRestart(current);
       if (problem.isPresent()) {
-        fail(problem.get());
+        State refused = fail(problem.get());
         ServiceReference<StorageEngine> failed = currentService().orElse(current);
         configurations.replace(changed, running.file());
         // The health check of the instances reports it if the old settings fail too.
         awaitRestart(failed);
-      } else {
-        LOG.info("Loaded {}", file);
-        ConfigurationAudit.recordChange(running.file().values(), file, Result.DONE);
-        String to = currentService().map(next -> text(next, IdentityFile.LOCATION)).orElse(from);
-        if (!to.equals(from) && guard.holdsData(name)) {
-          LOG.info("Instance {} has moved from {} to {}", name, from, to);
-        }
+        return refused;
       }
+      LOG.info("Loaded {}", file);
+      ConfigurationAudit.recordChange(running.file().values(), file, Result.DONE);
+      String to = currentService().map(next -> text(next, IdentityFile.LOCATION)).orElse(from);
+      if (!to.equals(from) && guard.holdsData(name)) {
+        LOG.info("Instance {} has moved from {} to {}", name, from, to);
+      }
+      return new State.Applied();
     }
   }
 
@@ -294,9 +307,10 @@ final class InstanceUpdate implements AutoCloseable {
         .anyMatch(instance -> instance.name().equals(name) && instance.isServing());
   }
 
-  private void fail(String problem) throws IOException {
+  private State fail(String problem) throws IOException {
     failure = problem;
     close();
+    return new State.Refused(problem);
   }
 
   private static String text(ServiceReference<?> service, String property) {

@@ -9,6 +9,7 @@ import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.jar.JarVerifier;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.lifecycle.BundleLifecycle.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -428,24 +429,21 @@ final class BundleInstaller {
     }
     BundleLifecycle.Result result =
         lifecycle.replace(bundle, jar.file(), reversible ? old.file() : null);
-    if (!result.problem().isEmpty() && !reversible) {
+    if (result.outcome() instanceof Outcome.Failed failed) {
       jars.forget(bundle);
       throw new AdminException(
           jar.title()
               + " does not work. "
-              + result.problem()
+              + failed.problem()
               + " It stays installed, because it may have upgraded the schema. Update to a corrected version.");
-    } else if (!result.problem().isEmpty()) {
+    } else if (result.outcome() instanceof Outcome.RolledBack rolledBack) {
       throw new AdminException(
-          jar.title()
-              + " was rejected. "
-              + result.problem()
-              + (result.rollbackProblem().isEmpty()
-                  ? " " + before + " is serving again."
-                  : " "
-                      + before
-                      + " is not serving after the rollback either: its tables return 503. "
-                      + result.rollbackProblem()));
+          "%s was rejected. %s %s is serving again."
+              .formatted(jar.title(), rolledBack.problem(), before));
+    } else if (result.outcome() instanceof Outcome.RollbackFailed failed) {
+      throw new AdminException(
+          "%s was rejected. %s %s is not serving after the rollback either: its tables return 503. %s"
+              .formatted(jar.title(), failed.problem(), before, failed.rollbackProblem()));
     }
     jars.setReplaced(bundle, jar);
     if (reversible) {
@@ -485,9 +483,9 @@ final class BundleInstaller {
     String backend = BackendBundle.declaredBy(bundle).get(0).backend();
     String before = bundle.getVersion().toString();
     BundleLifecycle.Result result = lifecycle.stop(bundle, () -> framework.uninstall(bundle));
-    if (!result.problem().isEmpty()) {
+    if (result.outcome() instanceof Outcome.Failed failed) {
       throw new AdminException(
-          name + " " + before + " could not be uninstalled: " + result.problem());
+          name + " " + before + " could not be uninstalled: " + failed.problem());
     }
     jars.forget(bundle);
     probation.end(name);
@@ -516,9 +514,8 @@ final class BundleInstaller {
 
   /** Drains and stops a bundle. */
   void stop(Bundle bundle) throws InterruptedException {
-    String problem = lifecycle.stop(bundle, () -> {}).problem();
-    if (!problem.isEmpty()) {
-      throw new AdminException(bundle.getSymbolicName() + " failed to stop: " + problem);
+    if (lifecycle.stop(bundle, () -> {}).outcome() instanceof Outcome.Failed failed) {
+      throw new AdminException(bundle.getSymbolicName() + " failed to stop: " + failed.problem());
     }
   }
 

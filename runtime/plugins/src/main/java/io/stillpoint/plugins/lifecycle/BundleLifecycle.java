@@ -60,11 +60,23 @@ final class BundleLifecycle {
     this.checks = checks;
   }
 
+  /** How a stop or replacement has ended. */
+  sealed interface Outcome {
+    record Succeeded() implements Outcome {}
+
+    /** The change has failed, and there was no old version to return to. */
+    record Failed(String problem) implements Outcome {}
+
+    /** The change has failed, and the old version serves again. */
+    record RolledBack(String problem) implements Outcome {}
+
+    /** The change has failed, and the old version does not serve either. */
+    record RollbackFailed(String problem, String rollbackProblem) implements Outcome {}
+  }
+
   /**
    * The outcome of a stop or replacement; {@link PluginChange} explains the counters.
    *
-   * @param problem why the change failed; empty on success
-   * @param rollbackProblem why the rollback failed too; otherwise empty
    * @param threads the threads still running the bundle's code right after it stopped
    */
   record Result(
@@ -72,8 +84,7 @@ final class BundleLifecycle {
       int aborted,
       int parked,
       Duration pause,
-      String problem,
-      String rollbackProblem,
+      Outcome outcome,
       List<Thread> threads) {
     /** Builds the report for the operator, waiting briefly for leftover threads to exit. */
     PluginChange toChange(String bundle, String backend, String before, String after)
@@ -121,33 +132,43 @@ final class BundleLifecycle {
     List<String> working = serving(bundle).stream().filter(this::passesProbeBeforeUpdate).toList();
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
       suspended.drain();
-      String problem = restart(bundle, suspended, newJar, "The new bundle", FAILURE_GRACE);
+      Optional<String> problem =
+          restart(bundle, suspended, newJar, "The new bundle", FAILURE_GRACE);
       if (problem.isEmpty()) {
         journal.step(Step.PROBE);
-        problem =
-            working.stream()
-                .flatMap(instance -> checks.probe(instance).stream())
-                .findFirst()
-                .orElse("");
+        problem = working.stream().flatMap(instance -> checks.probe(instance).stream()).findFirst();
       }
-      String rollbackProblem = "";
-      if (FrameworkOperations.isStuck(bundle)) {
-        rollbackProblem = "A rollback is impossible while the bundle's code is blocked.";
-      } else if (!problem.isEmpty() && oldJar != null) {
-        journal.step(Step.ROLL_BACK);
-        LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
-        suspended.classes =
-            ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
-        rollbackProblem = restart(bundle, suspended, oldJar, "The old bundle", START_TIMEOUT);
-        if (rollbackProblem.isEmpty()) {
-          journal.rolledBack();
-        }
+      Outcome outcome;
+      if (problem.isEmpty()) {
+        outcome = new Outcome.Succeeded();
+      } else if (oldJar == null) {
+        outcome = new Outcome.Failed(problem.get());
+      } else {
+        outcome = rollBack(bundle, suspended, oldJar, problem.get());
       }
-      if (rollbackProblem.isEmpty()) {
+      if (!(outcome instanceof Outcome.RollbackFailed) && !FrameworkOperations.isStuck(bundle)) {
         journal.step(Step.RESUME);
       }
-      return suspended.result(problem, rollbackProblem);
+      return suspended.result(outcome);
     }
+  }
+
+  private Outcome rollBack(Bundle bundle, SuspendedBundle suspended, Path oldJar, String problem)
+      throws InterruptedException {
+    if (FrameworkOperations.isStuck(bundle)) {
+      return new Outcome.RollbackFailed(
+          problem, "A rollback is impossible while the bundle's code is blocked.");
+    }
+    journal.step(Step.ROLL_BACK);
+    LOG.warn("Rolling back {}: {}", bundle.getSymbolicName(), problem);
+    suspended.classes = ThreadLeakDetector.uniqueClasses(bundle, framework.otherBundles(bundle));
+    Optional<String> rollbackProblem =
+        restart(bundle, suspended, oldJar, "The old bundle", START_TIMEOUT);
+    if (rollbackProblem.isPresent()) {
+      return new Outcome.RollbackFailed(problem, rollbackProblem.get());
+    }
+    journal.rolledBack();
+    return new Outcome.RolledBack(problem);
   }
 
   private boolean passesProbeBeforeUpdate(String instance) {
@@ -168,23 +189,22 @@ final class BundleLifecycle {
   Result stop(Bundle bundle, Change afterStop) throws InterruptedException {
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {
       suspended.drain();
-      String problem = "";
       try {
         stop(bundle, suspended);
         afterStop.apply();
       } catch (BundleException e) {
-        problem = FrameworkOperations.reason(e);
+        return suspended.result(new Outcome.Failed(FrameworkOperations.reason(e)));
       }
-      return suspended.result(problem, "");
+      return suspended.result(new Outcome.Succeeded());
     }
   }
 
   /**
-   * Restarts a bundle from a jar, and returns why it does not serve, or an empty string.
+   * Restarts a bundle from a jar, and returns why it does not serve.
    *
    * @param grace how long to wait for an instance that has failed.
    */
-  private String restart(
+  private Optional<String> restart(
       Bundle bundle, SuspendedBundle suspended, Path jar, String subject, Duration grace)
       throws InterruptedException {
     try {
@@ -193,9 +213,10 @@ final class BundleLifecycle {
       framework.update(bundle, jar);
       framework.start(bundle);
     } catch (BundleException e) {
-      return subject
-          + " failed to start: "
-          + FrameworkOperations.reason(e).replaceFirst("\\.?$", ".");
+      return Optional.of(
+          subject
+              + " failed to start: "
+              + FrameworkOperations.reason(e).replaceFirst("\\.?$", "."));
     }
     journal.step(Step.WAIT);
     Deadline deadline = Deadline.after(START_TIMEOUT);
@@ -206,7 +227,9 @@ final class BundleLifecycle {
         && !deadline.hasPassed()
         && Collections.disjoint(notServing, instances(bundle, Instance::failed))
         && notServing.stream().allMatch(name -> componentProblem(bundle, name).isEmpty()));
-    return describeProblems(bundle, notServing);
+    return notServing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(describeProblems(bundle, notServing));
   }
 
   private void stop(Bundle bundle, SuspendedBundle suspended) throws BundleException {
@@ -226,8 +249,8 @@ final class BundleLifecycle {
     for (String name : notServing) {
       String reason =
           engine.instances(bundle.getBundleId()).stream()
-              .filter(instance -> instance.name().equals(name) && !instance.isServing())
-              .map(Instance::problem)
+              .filter(instance -> instance.name().equals(name))
+              .flatMap(instance -> instance.problem().stream())
               .findFirst()
               .or(() -> componentProblem(bundle, name))
               .orElse("It has registered no services; see the server log.");
@@ -290,12 +313,12 @@ final class BundleLifecycle {
       }
     }
 
-    Result result(String problem, String rollbackProblem) {
+    Result result(Outcome outcome) {
       int parked = suspensions.values().stream().mapToInt(Suspension::parked).sum();
       Duration pause =
           suspensions.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - startNanos);
       journal.paused(pause, parked, aborted);
-      return new Result(inFlight, aborted, parked, pause, problem, rollbackProblem, threads);
+      return new Result(inFlight, aborted, parked, pause, outcome, threads);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -54,22 +55,19 @@ final class DeployWatcher {
    */
   private record Processed(@Nullable FileStamp stamp, String symbolicName, boolean deployed) {}
 
-  /**
-   * Applies the detected changes. Each event method returns an error message, or an empty string on
-   * success.
-   */
+  /** Applies the detected changes. Each event method returns why it has failed, if it has. */
   interface Deployer {
     /** Handles a new or modified jar. */
-    String onAdded(Path jar);
+    Optional<String> onAdded(Path jar);
 
     /** Handles the removal of a deployed jar. */
-    String onRemoved(String symbolicName);
+    Optional<String> onRemoved(String symbolicName);
 
     /**
      * Handles the removal of a rejected jar that had overwritten a deployed one, by restoring the
      * latter.
      */
-    String onRejectedRemoved(String symbolicName);
+    Optional<String> onRejectedRemoved(String symbolicName);
 
     boolean isInstalled(String symbolicName);
   }
@@ -104,7 +102,8 @@ final class DeployWatcher {
     if (!last.deployed() || followRename(name, present)) {
       return;
     }
-    String problem = wasRejected ? deployer.onRejectedRemoved(name) : deployer.onRemoved(name);
+    Optional<String> problem =
+        wasRejected ? deployer.onRejectedRemoved(name) : deployer.onRemoved(name);
     if (wasRejected && problem.isEmpty()) {
       processed.put(folder.jarOf(name), new Processed(null, name, true));
     }
@@ -128,7 +127,7 @@ final class DeployWatcher {
         before != null && before.deployed()
             ? new Processed(stamp, before.symbolicName(), true)
             : new Processed(stamp, name, false));
-    String problem = deployer.onAdded(file);
+    Optional<String> problem = deployer.onAdded(file);
     if (problem.isEmpty()) {
       processed.put(file, new Processed(stamp, name, true));
       if (!Files.exists(file)) {
@@ -160,12 +159,12 @@ final class DeployWatcher {
    *
    * @param running see {@link RejectedFile#running}
    */
-  private void recordOutcome(Path file, String problem, String running) {
+  private void recordOutcome(Path file, Optional<String> problem, String running) {
     if (problem.isEmpty()) {
       rejected.remove(file);
     } else {
-      LOG.warn("{}: {}", file, problem);
-      rejected.put(file, new RejectedFile(file.getFileName().toString(), problem, running));
+      LOG.warn("{}: {}", file, problem.get());
+      rejected.put(file, new RejectedFile(file.getFileName().toString(), problem.get(), running));
     }
   }
 

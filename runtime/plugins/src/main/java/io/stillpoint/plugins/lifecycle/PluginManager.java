@@ -159,7 +159,7 @@ public final class PluginManager implements Plugins {
     }
 
     @Override
-    public String onAdded(Path jar) {
+    public Optional<String> onAdded(Path jar) {
       return apply(
           "deploy/" + jar.getFileName() + " was added",
           () -> installer.deploy(jar),
@@ -167,7 +167,7 @@ public final class PluginManager implements Plugins {
     }
 
     @Override
-    public String onRejectedRemoved(String symbolicName) {
+    public Optional<String> onRejectedRemoved(String symbolicName) {
       return apply(
           "the rejected jar of " + symbolicName + " was removed from deploy/",
           () -> installer.restoreJar(symbolicName),
@@ -175,22 +175,22 @@ public final class PluginManager implements Plugins {
     }
 
     @Override
-    public String onRemoved(String symbolicName) {
+    public Optional<String> onRemoved(String symbolicName) {
       return apply(
           "the jar of " + symbolicName + " was removed from deploy/",
           () -> installer.undeploy(symbolicName),
           " The bundle keeps running until the server stops.");
     }
 
-    private String apply(
+    private Optional<String> apply(
         String description, Action<Optional<PluginChange>> action, String consequence) {
       try {
         runPossibleChange("Deploy: " + description, action)
             .ifPresent(change -> audit(description, Result.DONE, describe(change)));
-        return "";
+        return Optional.empty();
       } catch (AdminException e) {
         audit(description, Result.FAILED, Failures.message(e));
-        return e.getMessage() + consequence;
+        return Optional.of(e.getMessage() + consequence);
       }
     }
 

@@ -142,12 +142,10 @@ public final class ServerTarget implements DeploymentTarget {
         Deadline.after(timeout),
         POLL_INTERVAL,
         () -> state.get().filter(each -> each.isServing() || each.failed()).isPresent());
-    String problem =
-        state
-            .get()
-            .map(InstanceControl.Instance::problem)
-            .orElse("'" + name + "' has not started; see the server log.");
-    return problem.isEmpty() ? Optional.empty() : Optional.of(problem);
+    return state
+        .get()
+        .map(InstanceControl.Instance::problem)
+        .orElse(Optional.of("'" + name + "' has not started; see the server log."));
   }
 
   /** Replaces a shared file. A refused one does not stay, because the next start would load it. */

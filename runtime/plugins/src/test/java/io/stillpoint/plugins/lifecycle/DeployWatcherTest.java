@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -27,12 +28,12 @@ class DeployWatcherTest {
   @TempDir private Path folder;
 
   private final List<String> events = new ArrayList<>();
-  private String problem = "";
+  private Optional<String> problem = Optional.empty();
 
   /** Modifies the folder while a jar is being deployed. */
   private Consumer<Path> duringDeploy = jar -> {};
 
-  private String restoreProblem = "";
+  private Optional<String> restoreProblem = Optional.empty();
 
   private DeployWatcher watcher;
 
@@ -43,22 +44,22 @@ class DeployWatcherTest {
             new DeployFolder(folder),
             new DeployWatcher.Deployer() {
               @Override
-              public String onAdded(Path jar) {
+              public Optional<String> onAdded(Path jar) {
                 events.add("+" + jar.getFileName());
                 duringDeploy.accept(jar);
                 return problem;
               }
 
               @Override
-              public String onRemoved(String symbolicName) {
+              public Optional<String> onRemoved(String symbolicName) {
                 events.add("-" + symbolicName);
                 return problem;
               }
 
               @Override
-              public String onRejectedRemoved(String symbolicName) {
+              public Optional<String> onRejectedRemoved(String symbolicName) {
                 events.add("=" + symbolicName);
-                if (!restoreProblem.isEmpty()) {
+                if (restoreProblem.isPresent()) {
                   return restoreProblem;
                 }
                 try {
@@ -66,7 +67,7 @@ class DeployWatcherTest {
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
                 }
-                return "";
+                return Optional.empty();
               }
 
               @Override
@@ -133,7 +134,7 @@ class DeployWatcherTest {
     Path file = Files.write(folder.resolve("x.jar"), jar("com.example.x"));
     poll(2);
     for (byte[] bad : List.of(jar("com.example.x;a=b"), Arrays.copyOf(jar("com.example.x"), 50))) {
-      problem = "It does not start.";
+      problem = Optional.of("It does not start.");
       Files.write(file, bad);
       poll(20);
       assertEvents("+x.jar", "+x.jar");
@@ -141,7 +142,7 @@ class DeployWatcherTest {
       poll(1);
       assertEvents("=com.example.x");
       assertEquals(List.of(), watcher.rejectedFiles());
-      problem = "";
+      problem = Optional.empty();
       Files.move(folder.resolve("com.example.x.jar"), file);
       poll(2);
     }
@@ -155,15 +156,15 @@ class DeployWatcherTest {
   void keepsBundleWhenJarCannotBeRestored() throws IOException {
     Path file = Files.write(folder.resolve("x.jar"), jar("com.example.x"));
     poll(2);
-    problem = "It does not start.";
-    restoreProblem = "The disk is full.";
+    problem = Optional.of("It does not start.");
+    restoreProblem = Optional.of("The disk is full.");
     Files.write(file, jar("com.example.x;a=b"));
     poll(2);
     Files.delete(file);
     poll(20);
     assertEvents("+x.jar", "+x.jar", "=com.example.x");
     assertEquals(
-        List.of(restoreProblem),
+        List.of(restoreProblem.orElseThrow()),
         watcher.rejectedFiles().stream().map(RejectedFile::reason).toList());
   }
 
@@ -187,7 +188,7 @@ class DeployWatcherTest {
 
   @Test
   void ignoresRemovalOfRejectedJar() throws IOException {
-    problem = "It is not trusted.";
+    problem = Optional.of("It is not trusted.");
     Path file = Files.write(folder.resolve("x.jar"), jar("com.example.x"));
     poll(2);
     Files.delete(file);
@@ -226,16 +227,16 @@ class DeployWatcherTest {
 
   @Test
   void listsRejectedFileUntilItChanges() throws IOException {
-    problem = "It is not trusted.";
+    problem = Optional.of("It is not trusted.");
     Path file = Files.write(folder.resolve("x.jar"), jar("com.example.x"));
     poll(2);
     assertEquals(
         List.of(new RejectedFile("x.jar", "It is not trusted.", "")), watcher.rejectedFiles());
-    problem = "";
+    problem = Optional.empty();
     Files.write(file, jar("com.example.another"));
     poll(2);
     assertEquals(List.of(), watcher.rejectedFiles());
-    problem = "It is home.";
+    problem = Optional.of("It is home.");
     Files.delete(file);
     poll(2);
     assertEquals(

@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejected the connections that it has rejected for overload since it started
  * @param evictions the {@link Evictions} since it started, by reason
  * @param certificates the chain that clients receive, leaf first; empty without TLS
- * @param tlsProblem why the TLS files cannot replace that chain, or an empty string
+ * @param tlsProblem why the TLS files cannot replace that chain
  */
 public record ListenerStatus(
     int connections,
@@ -23,11 +24,11 @@ public record ListenerStatus(
     long rejected,
     Map<String, Long> evictions,
     List<X509Certificate> certificates,
-    String tlsProblem) {
+    Optional<String> tlsProblem) {
   /** Describes a listener, and reads its TLS files again. {@code tls} is null for plain HTTP. */
   public static ListenerStatus of(
       int connections, int limit, long rejected, Evictions evictions, @Nullable ReloadingTls tls) {
-    String problem = tls == null ? "" : tls.reload();
+    Optional<String> problem = tls == null ? Optional.empty() : tls.reload();
     return new ListenerStatus(
         connections,
         limit,
@@ -57,7 +58,7 @@ public record ListenerStatus(
         (Long) get(values, "rejected"),
         (Map<String, Long>) get(values, "evictions"),
         ((List<?>) get(values, "certificates")).stream().map(X509Certificate.class::cast).toList(),
-        (String) get(values, "tlsProblem"));
+        (Optional<String>) get(values, "tlsProblem"));
   }
 
   private static Object get(Map<?, ?> values, String key) {

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
@@ -52,7 +53,7 @@ public final class ReloadingTls {
   private int serial;
   private List<String> loadedContents = List.of();
   private long checkedNanos = System.nanoTime();
-  private String problem = "";
+  private @Nullable String problem;
 
   /**
    * Loads a certificate chain, leaf first, and its unencrypted RSA or EC key. One file may hold
@@ -103,11 +104,11 @@ public final class ReloadingTls {
     return Files.readString(file, StandardCharsets.ISO_8859_1);
   }
 
-  /** Reads the files now, and returns why they are unusable, or an empty string. */
-  public synchronized String reload() {
+  /** Reads the files now, and returns why they are unusable. */
+  public synchronized Optional<String> reload() {
     try {
       load();
-      problem = "";
+      problem = null;
     } catch (IOException e) {
       String message = String.valueOf(e.getMessage());
       if (!message.equals(problem)) {
@@ -116,7 +117,7 @@ public final class ReloadingTls {
       problem = message;
     }
     checkedNanos = System.nanoTime();
-    return problem;
+    return Optional.ofNullable(problem);
   }
 
   /** Returns the certificates that new sessions receive, leaf first. */

@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.JobState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -80,7 +81,7 @@ public interface Triggers {
       long delivered,
       long deadLetters,
       Duration lag,
-      String problem) {}
+      Optional<String> problem) {}
 
   /** Creates a trigger on a table's enabled stream, and returns its ID. */
   String create(Definition definition, Start start);

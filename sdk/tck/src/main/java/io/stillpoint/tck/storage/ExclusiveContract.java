@@ -7,8 +7,11 @@ import io.stillpoint.tck.harness.ContractTest;
 import io.stillpoint.tck.harness.Isolated;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,28 +21,39 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("DDB-12")
 public abstract class ExclusiveContract extends ContractTest {
-  /** Returns a task that yields why the database cannot be opened, or "" if it can. */
-  private Isolated.Task<String> attempt() {
+  /** Returns a task that yields the failure to open the database, if any, and then its cause. */
+  private Isolated.Task<List<String>> attempt() {
     BackendUnderTest.Opener opener = backendUnderTest().opener();
     return () -> {
       BackendUnderTest.Instance opened;
       try {
         opened = opener.open();
       } catch (IOException | RuntimeException | AssertionError | LinkageError e) {
-        return e + (e.getCause() == null ? "" : ", caused by " + e.getCause());
+        return Stream.of(e, e.getCause())
+            .filter(Objects::nonNull)
+            .map(Throwable::toString)
+            .toList();
       }
       // Outside the try: a failure to close is no rejection.
       opened.close();
-      return "";
+      return List.of();
     };
   }
 
-  private static void requireRejected(String id, String contender, String reason) {
+  private static void requireRejected(String id, String contender, List<String> failures) {
     ContractAssertions.require(
         id,
         contender + " cannot open a database that is in use",
-        !reason.isEmpty(),
+        !failures.isEmpty(),
         () -> "it opened the database");
+  }
+
+  private static void requireOpened(String successor, List<String> failures) {
+    ContractAssertions.require(
+        "DDB-12/successor",
+        successor + " can open a closed database",
+        failures.isEmpty(),
+        () -> String.join(", caused by ", failures));
   }
 
   @Test
@@ -97,16 +111,8 @@ public abstract class ExclusiveContract extends ContractTest {
   void releasesDatabaseOnClose() throws Exception {
     whileClosed(
         () -> {
-          ContractAssertions.requireEqual(
-              "DDB-12/successor",
-              "another class loader can open a closed database",
-              "",
-              Isolated.inClassLoader(attempt()));
-          ContractAssertions.requireEqual(
-              "DDB-12/successor",
-              "another process can open a closed database",
-              "",
-              Isolated.inProcess(Map.of(), attempt()));
+          requireOpened("another class loader", Isolated.inClassLoader(attempt()));
+          requireOpened("another process", Isolated.inProcess(Map.of(), attempt()));
         });
   }
 }

@@ -5,6 +5,7 @@ import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Threads;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +63,9 @@ public final class KeyRefresher {
   private void refresh() {
     try {
       ring.refresh();
-      String refusal = ring.state().refusal().orElse("");
-      SignaturePolicy policy = new SignaturePolicy(ring.signaturesRequired() || !refusal.isEmpty());
+      Optional<String> refusal = ring.state().refusal();
+      SignaturePolicy policy =
+          new SignaturePolicy(ring.signaturesRequired() || refusal.isPresent());
       if (!policy.equals(published)) {
         if (registration != null) {
           registration.unregister();
@@ -72,7 +74,8 @@ public final class KeyRefresher {
             context.registerService(
                 SignaturePolicy.class,
                 policy,
-                FrameworkUtil.asDictionary(Map.of(SignaturePolicy.REFUSAL, refusal)));
+                FrameworkUtil.asDictionary(
+                    refusal.map(text -> Map.of(SignaturePolicy.REFUSAL, text)).orElse(Map.of())));
         published = policy;
       }
     } catch (ServiceException | StorageException e) {

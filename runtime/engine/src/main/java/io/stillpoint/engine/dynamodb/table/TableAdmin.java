@@ -96,7 +96,7 @@ public final class TableAdmin implements Tables {
             summarize(rows, table -> control.sizes().of(table, deadline)).stream(),
             creating.stream()
                 .filter(row -> rows.stream().noneMatch(other -> other.table().equals(row.table())))
-                .map(row -> withoutDetails(row, TableSummary.Status.CREATING, "")))
+                .map(row -> withoutDetails(row, TableSummary.Status.CREATING, Optional.empty())))
         .toList();
   }
 
@@ -167,7 +167,7 @@ public final class TableAdmin implements Tables {
     try {
       Optional<TableInfo> found = prefetch.find(row).or(() -> find(row, deadline, timedOut));
       if (found.isEmpty()) {
-        return withoutDetails(row, TableSummary.Status.DELETING, "");
+        return withoutDetails(row, TableSummary.Status.DELETING, Optional.empty());
       }
       Optional<TableSizes.Sizes> sizes = measure.apply(found.get());
       return new TableSummary(
@@ -178,9 +178,10 @@ public final class TableAdmin implements Tables {
           OptionalLong.of(found.get().definition().indexes().size()),
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().entries()) : OptionalLong.empty(),
           sizes.isPresent() ? OptionalLong.of(sizes.get().items().bytes()) : OptionalLong.empty(),
-          "");
+          Optional.empty());
     } catch (NeedsRecoveryException e) {
-      return withoutDetails(row, TableSummary.Status.NEEDS_RECOVERY, Throwables.message(e));
+      return withoutDetails(
+          row, TableSummary.Status.NEEDS_RECOVERY, Optional.of(Throwables.message(e)));
     } catch (StorageException | ServiceException e) {
       return unavailable(row, Throwables.message(e));
     } catch (RuntimeException e) {
@@ -211,11 +212,11 @@ public final class TableAdmin implements Tables {
   }
 
   private static TableSummary unavailable(TableRegistration row, String problem) {
-    return withoutDetails(row, TableSummary.Status.UNAVAILABLE, problem);
+    return withoutDetails(row, TableSummary.Status.UNAVAILABLE, Optional.of(problem));
   }
 
   private static TableSummary withoutDetails(
-      TableRegistration row, TableSummary.Status status, String problem) {
+      TableRegistration row, TableSummary.Status status, Optional<String> problem) {
     return new TableSummary(
         row.account(),
         row.name(),
@@ -280,12 +281,16 @@ public final class TableAdmin implements Tables {
             .map(
                 orphan ->
                     new OrphanSummary(
-                        instance.name(), orphan.name(), OptionalLong.of(orphan.bytes()), ""))
+                        instance.name(),
+                        orphan.name(),
+                        OptionalLong.of(orphan.bytes()),
+                        Optional.empty()))
             .forEach(rows::add);
 
       } catch (ServiceException | StorageException e) {
         rows.add(
-            new OrphanSummary(instance.name(), "", OptionalLong.empty(), Throwables.message(e)));
+            new OrphanSummary(
+                instance.name(), "", OptionalLong.empty(), Optional.of(Throwables.message(e))));
       }
     }
     try {
@@ -293,7 +298,9 @@ public final class TableAdmin implements Tables {
         table.orphans().forEach(copy -> rows.add(summarizeOrphan(table, copy)));
       }
     } catch (ServiceException | StorageException e) {
-      rows.add(new OrphanSummary(registry.home(), "", OptionalLong.empty(), Throwables.message(e)));
+      rows.add(
+          new OrphanSummary(
+              registry.home(), "", OptionalLong.empty(), Optional.of(Throwables.message(e))));
     }
     return rows.stream().distinct().sorted(Comparator.comparing(OrphanSummary::instance)).toList();
   }
@@ -310,8 +317,9 @@ public final class TableAdmin implements Tables {
             copy.instance(),
             "",
             OptionalLong.empty(),
-            TableCopies.label(copy) + " has deletion protection. " + detail)
-        : new OrphanSummary(copy.instance(), TableCopies.label(copy), OptionalLong.empty(), detail);
+            Optional.of(TableCopies.label(copy) + " has deletion protection. " + detail))
+        : new OrphanSummary(
+            copy.instance(), TableCopies.label(copy), OptionalLong.empty(), Optional.of(detail));
   }
 
   private List<String> reclaimCopies(String instance, List<String> labels, Deadline deadline) {

@@ -117,7 +117,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
         payload.names().index(),
         report.progress().done(),
         stateOf(report),
-        report.problem().operatorText());
+        report.problem().description());
   }
 
   @Override

@@ -96,8 +96,8 @@ final class IntentTracker {
     problems.remove(intent.key());
   }
 
-  String problem(TableIntent intent) {
-    return problems.getOrDefault(intent.key(), "");
+  Optional<String> problem(TableIntent intent) {
+    return Optional.ofNullable(problems.get(intent.key()));
   }
 
   void setStoredListener(BiConsumer<String, StoredTable> listener) {

@@ -42,7 +42,7 @@ public final class PollerAdmin implements Poller {
   public PollerStatus status() {
     List<PollerStatus.Operation> operations = List.of();
     List<PollerStatus.Backfill> builds = List.of();
-    String problem = "";
+    Optional<String> problem = Optional.empty();
     try {
       operations =
           Stream.concat(
@@ -52,7 +52,8 @@ public final class PollerAdmin implements Poller {
               .toList();
       builds = control.backfills().unfinished();
     } catch (StorageException | ServiceException e) {
-      problem = "Cannot list table creations and deletions in progress: " + e.getMessage();
+      problem =
+          Optional.of("Cannot list table creations and deletions in progress: " + e.getMessage());
     }
     ReconcilerStats.Summary stats = control.stats();
 

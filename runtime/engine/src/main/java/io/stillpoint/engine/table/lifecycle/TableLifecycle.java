@@ -195,8 +195,8 @@ public final class TableLifecycle {
     deletion.delete(table, due);
   }
 
-  /** Returns why this server's last attempt at an intent failed, or an empty string. */
-  public String problem(TableIntent intent) {
+  /** Returns why this server's last attempt at an intent failed. */
+  public Optional<String> problem(TableIntent intent) {
     return intents.problem(intent);
   }
 

@@ -65,7 +65,7 @@ public final class TransitionScheduler {
    * @param table the definition before the transition
    * @param problem why this server's last attempt failed, or empty
    */
-  public record Transition(String instance, TableDefinition table, String problem) {}
+  public record Transition(String instance, TableDefinition table, Optional<String> problem) {}
 
   TransitionScheduler(
       BackendDirectory backends,
@@ -112,7 +112,7 @@ public final class TransitionScheduler {
     if (definition.dueAt() != null) {
       pending.merge(
           new TableKey(instance, definition.id()),
-          new Transition(instance, definition, ""),
+          new Transition(instance, definition, Optional.empty()),
           (known, next) -> known.table().equals(definition) ? known : next);
       schedule(
           instance, definition.id(), DueTimes.remaining(backends, instance, definition.dueAt()));
@@ -206,12 +206,13 @@ public final class TransitionScheduler {
   private void recordProblem(TableKey key, RuntimeException failure) {
     String problem = String.valueOf(failure.getMessage());
     pending.computeIfPresent(
-        key, (unused, known) -> new Transition(known.instance(), known.table(), problem));
+        key,
+        (unused, known) -> new Transition(known.instance(), known.table(), Optional.of(problem)));
   }
 
   /** Returns the transitions whose last attempt on this server failed. Does not block. */
   public List<Transition> failing() {
-    return pending.values().stream().filter(each -> !each.problem().isEmpty()).toList();
+    return pending.values().stream().filter(each -> each.problem().isPresent()).toList();
   }
 
   /** Interrupts the transitions on slow instances. */

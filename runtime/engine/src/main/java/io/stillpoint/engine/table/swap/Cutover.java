@@ -14,6 +14,7 @@ import io.stillpoint.format.table.TableSwap.Role;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Pauses writes, replicates the last dirty keys and makes the target serve the table.
@@ -70,7 +71,7 @@ final class Cutover {
   boolean run(SwappedTable table, Deadline until) {
     if (table.progress.failedCutovers > 0) {
       // Catching up between attempts can take minutes, and brings the cutover no closer.
-      table.waitReason = throttlingPauses > 0 ? THROTTLING : TOO_SLOW;
+      table.waitReason = Optional.of(throttlingPauses > 0 ? THROTTLING : TOO_SLOW);
     }
     if (throttlingPauses == 0 && pass.run(table, until) == CatchUpPass.Result.SHRINKING) {
       table.checkpoint();
@@ -83,7 +84,7 @@ final class Cutover {
       table.onStep(SwapStep.CAUGHT_UP);
       result = attempt(table);
       if (result == Result.KEYS_REMAIN) {
-        table.waitReason = THROTTLING;
+        table.waitReason = Optional.of(THROTTLING);
         Wait.pause(WRITE_WINDOW.dividedBy(1L << Math.min(MAX_WINDOW_HALVINGS, throttlingPauses++)));
       }
     } while (result == Result.KEYS_REMAIN && !until.hasPassed());
@@ -94,7 +95,7 @@ final class Cutover {
     table.progress.failedCutovers++;
     if (result == Result.TIMED_OUT) {
       throttlingPauses = 0;
-      table.waitReason = TOO_SLOW;
+      table.waitReason = Optional.of(TOO_SLOW);
     }
     table.checkpoint();
     return result != Result.TIMED_OUT;
@@ -222,6 +223,6 @@ final class Cutover {
             table.target().cutoverNumber(),
             defaultDeadline());
     table.onStep(SwapStep.REGISTERED);
-    table.waitReason = "";
+    table.waitReason = Optional.empty();
   }
 }

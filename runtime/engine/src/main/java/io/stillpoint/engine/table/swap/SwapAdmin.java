@@ -261,7 +261,7 @@ public final class SwapAdmin implements Swaps {
                 .filter(row -> row.instance().equals(member.target()))
                 .isPresent();
     return record.state() == State.CUT_OVER && record.members().stream().allMatch(returned)
-        ? record.withState(State.MOVING, "", context.now()).settled(context.now())
+        ? record.withState(State.MOVING, Optional.empty(), context.now()).settled(context.now())
         : record;
   }
 
@@ -321,7 +321,8 @@ public final class SwapAdmin implements Swaps {
                 context
                     .records()
                     .update(
-                        Objects.requireNonNull(current.get()).withState(next, "", context.now())));
+                        Objects.requireNonNull(current.get())
+                            .withState(next, Optional.empty(), context.now())));
   }
 
   private List<SwapSummary> submit(List<SwapRecord> records) {

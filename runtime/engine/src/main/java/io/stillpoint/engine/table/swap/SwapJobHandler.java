@@ -147,7 +147,7 @@ final class SwapJobHandler implements JobHandler {
       }
     }
     SwapRecord settled = context.records().update(record.settled(context.now()));
-    LOG.info("The swap of {} is {}. {}", key, settled.state(), settled.problem());
+    LOG.info("The swap of {} is {}. {}", key, settled.state(), settled.problem().orElse(""));
     SwapStep step = settled.state() == State.ENDED ? SwapStep.ENDED : SwapStep.RECORDED;
     record
         .members()

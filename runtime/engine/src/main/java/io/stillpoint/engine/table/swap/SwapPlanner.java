@@ -63,7 +63,9 @@ final class SwapPlanner {
     String id = UUID.randomUUID().toString();
     List<Member> members = List.copyOf(sources.keySet());
     Instant now = context.now();
-    record = new SwapRecord(id, account, members, State.MOVING, 0, now, now, "", "", 0);
+    record =
+        new SwapRecord(
+            id, account, members, State.MOVING, 0, now, now, Optional.empty(), Optional.empty(), 0);
   }
 
   List<SwapPlan> plan() {

@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.admin.SwapSummary;
@@ -79,8 +80,10 @@ final class SwapReporter {
         record.startedAt(),
         record.changedAt(),
         loss.isPresent(),
-        loss.orElseGet(
-            () -> (problem(record) + " " + (working ? overrun(member, progress) : "")).strip()),
+        loss.or(
+            () ->
+                Problem.join(
+                    problem(record), working ? overrun(member, progress) : Optional.empty())),
         needsRecovery(record) ? List.of() : actionsOf(record));
   }
 
@@ -137,25 +140,27 @@ final class SwapReporter {
     }
   }
 
-  private static String overrun(Member member, SwapProgress progress) {
+  private static Optional<String> overrun(Member member, SwapProgress progress) {
     return member.phase() == SwapPhase.COPYING
             && progress.total > 0
             && progress.done > 2 * progress.total
-        ? "The copy has passed twice the table's estimated size. Clients are appending items,"
-            + " which it leaves to the catch-up."
-        : "";
+        ? Optional.of(
+            "The copy has passed twice the table's estimated size. Clients are appending items,"
+                + " which it leaves to the catch-up.")
+        : Optional.empty();
   }
 
-  private String problem(SwapRecord record) {
-    String known = (record.problem() + " " + record.waitReason()).strip();
+  private Optional<String> problem(SwapRecord record) {
+    Optional<String> known = Problem.join(record.problem(), record.waitReason());
     if (record.state().isSettled()) {
       return known;
     }
     return monitor.unfinished(SwapJobs.QUEUE).stream()
         .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
         .findAny()
-        .map(report -> report.explain(known))
-        .orElse(known);
+        .map(report -> report.explain(known.orElse("")))
+        .filter(text -> !text.isEmpty())
+        .or(() -> known);
   }
 
   private OptionalLong changedKeys(String instance, Member member) {

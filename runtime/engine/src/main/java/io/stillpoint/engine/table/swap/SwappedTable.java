@@ -30,6 +30,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +63,8 @@ final class SwappedTable {
 
   SwapRecord record;
   SwapPhase phase;
-  String problem;
-  String waitReason = "";
+  Optional<String> problem;
+  Optional<String> waitReason = Optional.empty();
 
   /** Reads a consistent view of the table. */
   SwappedTable(SwapContext context, SwapRecord record, Member member) {
@@ -230,9 +231,9 @@ final class SwappedTable {
    */
   void abort(String reason) {
     if (record.state() == State.MOVING) {
-      record = record.withState(State.ABORTING, reason, context.now());
+      record = record.withState(State.ABORTING, Optional.of(reason), context.now());
     } else {
-      waitReason = reason;
+      waitReason = Optional.of(reason);
     }
     enter(SwapPhase.PENDING);
     startRun();

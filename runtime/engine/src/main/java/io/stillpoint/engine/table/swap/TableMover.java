@@ -84,7 +84,7 @@ final class TableMover {
     } else if (!LOADING.contains(action)) {
       claim.close();
     } else if (!claim.tryAcquire(table.targetInstance)) {
-      table.waitReason = claim.waitReason();
+      table.waitReason = Optional.of(claim.waitReason());
       table.save();
       return false;
     }
@@ -114,9 +114,10 @@ final class TableMover {
       case AWAIT_TARGET -> awaitTarget(table);
       case AWAIT_RECOVERY ->
           table.waitReason =
-              "The copies of '"
-                  + table.member.name()
-                  + "' disagree with the name registry. Run table:recover.";
+              Optional.of(
+                  "The copies of '"
+                      + table.member.name()
+                      + "' disagree with the name registry. Run table:recover.");
       case ABORT ->
           table.abort("Table '" + table.member.name() + "' was removed or is in another swap.");
       case COMPLETE -> table.enter(SwapPhase.DONE);
@@ -145,8 +146,10 @@ final class TableMover {
 
   private static void awaitTarget(SwappedTable table) {
     table.waitReason =
-        Objects.requireNonNullElse(
-            table.targetFailure, "Waiting for '" + table.targetInstance + "' to drop its copy.");
+        Optional.of(
+            Objects.requireNonNullElse(
+                table.targetFailure,
+                "Waiting for '" + table.targetInstance + "' to drop its copy."));
     if (table.registration == null) {
       // There is no source to release.
       table.enter(SwapPhase.CLEANING_UP);
@@ -173,9 +176,10 @@ final class TableMover {
     }
     if (table.phase != SwapPhase.PENDING) {
       table.problem =
-          "The copy of '"
-              + table.member.name()
-              + "' started again, because a database was restored or lost commits.";
+          Optional.of(
+              "The copy of '"
+                  + table.member.name()
+                  + "' started again, because a database was restored or lost commits.");
     }
     own(table.target(), false);
     table.startRun();
@@ -324,8 +328,8 @@ final class TableMover {
               .filter(swap -> swap.currentMember().phase() == SwapPhase.CUTTING_OVER)
               .toList();
       table.waitReason =
-          String.join(
-              " ", new SwapPreconditions(table.context).checkColocation(table.record, ready));
+          new SwapPreconditions(table.context)
+              .checkColocation(table.record, ready).stream().reduce((a, b) -> a + " " + b);
     }
     boolean proceed = table.waitReason.isEmpty() && requireNonNull(cutover).run(table, until);
     owned = table.target;

@@ -149,7 +149,13 @@ class SlowTableOperationsTest {
           () ->
               restarted.control.lifecycle().activeIntents(TestEngine.deadline()).stream()
                   .allMatch(
-                      intent -> restarted.control.lifecycle().problem(intent).contains("'far'")));
+                      intent ->
+                          restarted
+                              .control
+                              .lifecycle()
+                              .problem(intent)
+                              .orElse("")
+                              .contains("'far'")));
       restarted.addAndAwait("far", far);
       restarted.awaitStatus("FarCreated", "ACTIVE");
       restarted.awaitStatus("FarUpdated", "ACTIVE");

@@ -72,7 +72,8 @@ class TableAdminTest {
       assertEquals(TableSummary.Status.UNAVAILABLE, listed.get(0).status());
       assertEquals(
           List.of("FarAway"), tables.names(), "listing names needs only the home instance");
-      assertTrue(listed.get(0).problem().contains("'far'"), listed.get(0).problem());
+      assertTrue(
+          listed.get(0).problem().orElse("").contains("'far'"), listed.get(0).problem().orElse(""));
       assertEquals("{\"TableNames\":[\"FarAway\"]}", engine.list("{}"));
 
       engine.backends.services().removeStorage(backend.storage());
@@ -172,7 +173,7 @@ class TableAdminTest {
               TableSummary.Status.ACTIVE),
           listed.stream().map(TableSummary::status).toList(),
           "only the unresponsive instance's tables are unavailable");
-      assertEquals("'far' does not respond", listed.get(1).problem());
+      assertEquals("'far' does not respond", listed.get(1).problem().orElse(""));
       assertEquals(1, waits.get(), "the listing waits for the instance only once");
     }
   }
@@ -234,7 +235,9 @@ class TableAdminTest {
           () ->
               engine.backends.instances().stream()
                   .anyMatch(
-                      state -> state.rejected() && state.problem().contains("another-cluster")));
+                      state ->
+                          state.rejected()
+                              && state.problem().orElse("").contains("another-cluster")));
     }
   }
 }

@@ -61,7 +61,7 @@ class PollerAdminTest {
   void reportsUnavailableHomeInstance() {
     try (TestEngine engine = new TestEngine(step -> {})) {
       PollerStatus status = engine.poller().status();
-      assertTrue(status.problem().contains("'local'"), status.problem());
+      assertTrue(status.problem().orElse("").contains("'local'"), status.problem().orElse(""));
       assertEquals(List.of(), status.operations());
     }
   }

@@ -202,7 +202,8 @@ class RestoredDatabaseTest {
               engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
       OrphanSummary orphan = tables.orphans().get(0);
       assertEquals("", orphan.name(), "no command is offered that would delete it");
-      assertTrue(orphan.problem().startsWith("FarAway/" + table), orphan.problem());
+      assertTrue(
+          orphan.problem().orElse("").startsWith("FarAway/" + table), orphan.problem().orElse(""));
       assertEquals(List.of(), tables.reclaim("far", List.of("FarAway/" + table)));
       Disagreement found = recovery(engine).disagreements().get(0);
       assertEquals("", found.safeInstance(), "the table may have been deleted on purpose");

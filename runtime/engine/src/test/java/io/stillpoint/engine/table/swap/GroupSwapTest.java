@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -222,8 +223,8 @@ class GroupSwapTest {
                           0,
                           now,
                           now,
-                          "",
-                          "",
+                          Optional.empty(),
+                          Optional.empty(),
                           0))
                   .key();
           SwapJobHandler late = new SwapJobHandler(server.context, key, Bytes.EMPTY, () -> {});
@@ -232,7 +233,13 @@ class GroupSwapTest {
     swap(BOTH);
     awaitTogether("right");
     String problem =
-        server.context.records().find(SwapServer.ACCOUNT + "/" + LAST).orElseThrow().problem();
+        server
+            .context
+            .records()
+            .find(SwapServer.ACCOUNT + "/" + LAST)
+            .orElseThrow()
+            .problem()
+            .orElse("");
     assertTrue(problem.contains("another swap"), problem);
   }
 

@@ -104,7 +104,7 @@ class RecoveryTest {
         "nothing is lost", () -> server.recovery.use(ACCOUNT, TABLE, "left", true, false));
     server.put(TABLE, 0, "after");
     server.loseTable("right", TABLE);
-    assertTrue(server.status(TABLE).problem().contains("needs recovery"));
+    assertTrue(server.status(TABLE).problem().orElse("").contains("needs recovery"));
     assertTrue(server.status(TABLE).needsRecovery());
     assertRejected("needs recovery", () -> server.swaps.back(ACCOUNT, List.of(TABLE)));
     assertRejected("needs recovery", () -> server.swaps.finish(ACCOUNT, List.of(TABLE)));
@@ -257,7 +257,7 @@ class RecoveryTest {
         "the swap is idle",
         () ->
             server.status(TABLE).isSettled()
-                || server.status(TABLE).problem().contains("table:recover"));
+                || server.status(TABLE).problem().orElse("").contains("table:recover"));
     assertFailsClosed();
   }
 
@@ -287,7 +287,7 @@ class RecoveryTest {
             SwapStep.VERIFIED,
             () -> cluster.restore("left"),
             SwapStep.SERVING,
-            () -> problem.set(server.status(TABLE).problem())));
+            () -> problem.set(server.status(TABLE).problem().orElse(""))));
     cutOver();
     server.assertCopiesEqual(TABLE, "right", "left");
     assertTrue(problem.get().contains("started again"), problem::get);

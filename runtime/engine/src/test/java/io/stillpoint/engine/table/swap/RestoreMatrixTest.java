@@ -173,7 +173,9 @@ class RestoreMatrixTest {
         () -> "the swap is idle: " + server.swaps.list(),
         () ->
             server.swaps.list().stream()
-                .allMatch(swap -> swap.isSettled() || swap.problem().contains("table:recover")));
+                .allMatch(
+                    swap ->
+                        swap.isSettled() || swap.problem().orElse("").contains("table:recover")));
   }
 
   /** Asserts that both servers either fail closed or write to the same copy, and returns which. */

@@ -188,7 +188,8 @@ class ScanOrderSwapTest {
         };
     server.swap("Music", target);
     SwapSummary swap = server.awaitSettled("Music");
-    assertTrue(swap.problem().contains("Verification failed"), "[RT-5/verified] " + swap);
+    assertTrue(
+        swap.problem().orElse("").contains("Verification failed"), "[RT-5/verified] " + swap);
     assertEquals("left", server.servedBy("Music"));
     assertNull(server.stored(target, "Music"));
   }

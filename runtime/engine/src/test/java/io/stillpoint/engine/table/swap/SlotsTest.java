@@ -14,6 +14,7 @@ import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.testing.TestBackend;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +67,7 @@ class SlotsTest {
     assertEquals(List.of("swap of Music"), budget.waiters("right"));
     assertNull(server.copyOn("left", "Music").swap(), "capture has not started");
     held.forEach(JobBudget.Claim::close);
-    assertEquals("", server.awaitSettled("Music").problem());
+    assertEquals(Optional.empty(), server.awaitSettled("Music").problem());
     server.awaitSettled("Books");
     assertEquals("right left", server.servedBy("Music") + " " + server.servedBy("Books"));
     assertEquals(List.of(), budget.holders("right"));

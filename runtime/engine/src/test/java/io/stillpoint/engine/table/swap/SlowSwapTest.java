@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -72,7 +73,7 @@ class SlowSwapTest {
           }
         };
     server.swap("Music", "right");
-    assertEquals("", server.awaitState("Music", "CUT_OVER").problem());
+    assertEquals(Optional.empty(), server.awaitState("Music", "CUT_OVER").problem());
     target.capacity = Integer.MAX_VALUE;
     server.assertCopiesEqual("Music", "right", "left");
 
@@ -176,11 +177,11 @@ class SlowSwapTest {
     await(
         "the job is retried twice",
         () -> {
-          String problem = server.status("Music").problem();
+          String problem = server.status("Music").problem().orElse("");
           assertTrue(problem.contains(SlowBackend.TIMEOUT), problem);
           return server.stored("right", "Music").revision() >= failed + 2;
         });
     target.capacity = Integer.MAX_VALUE;
-    assertEquals("", server.awaitState("Music", "CUT_OVER").problem());
+    assertEquals(Optional.empty(), server.awaitState("Music", "CUT_OVER").problem());
   }
 }

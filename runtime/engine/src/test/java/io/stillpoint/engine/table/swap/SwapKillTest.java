@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
@@ -158,7 +159,7 @@ class SwapKillTest {
     assertWritesSurvived(server, step, acknowledged);
     boolean ends = step.compareTo(SwapStep.RECORDED) > 0;
     SwapSummary settled = server.awaitState(KilledServer.TABLE, ends ? "ENDED" : "CUT_OVER");
-    assertEquals("", settled.problem());
+    assertEquals(Optional.empty(), settled.problem());
     assertEquals("right", server.servedBy(KilledServer.TABLE), "[RT-5/one-serving-copy] " + step);
     assertWritesSurvived(server, step, acknowledged);
     assertEquals(

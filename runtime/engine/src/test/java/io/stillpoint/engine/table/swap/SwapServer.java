@@ -322,7 +322,7 @@ final class SwapServer implements AutoCloseable {
     await(
         () -> "the swap reports '" + text + "': " + status(table),
         timeout,
-        () -> status(table).problem().contains(text));
+        () -> status(table).problem().orElse("").contains(text));
   }
 
   /** Starts moving one table. */

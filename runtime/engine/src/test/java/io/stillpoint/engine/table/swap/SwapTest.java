@@ -554,7 +554,7 @@ class SwapTest {
     assertEquals(1, orphans.size(), "[RT-5/left-over] " + orphans);
     OrphanSummary left = orphans.get(0);
     assertEquals("left", left.instance());
-    assertTrue(left.problem().contains("'volatile' serves"), left.problem());
+    assertTrue(left.problem().orElse("").contains("'volatile' serves"), left.problem().orElse(""));
     for (String instance : List.of("right", "volatile")) {
       assertEquals(
           List.of(),

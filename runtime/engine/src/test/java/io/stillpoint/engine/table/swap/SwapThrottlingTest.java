@@ -82,7 +82,7 @@ class SwapThrottlingTest {
             instances,
             (table, step) -> {
               if (step == SwapStep.PAUSED) {
-                problems.add(server.status(table).problem());
+                problems.add(server.status(table).problem().orElse(""));
                 onPause.run();
               }
             });
@@ -179,7 +179,7 @@ class SwapThrottlingTest {
         },
         () -> {});
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
-    assertEquals("", server.awaitState("Music", "CUT_OVER").problem());
+    assertEquals(Optional.empty(), server.awaitState("Music", "CUT_OVER").problem());
     assertEquals(
         SwapServer.ITEMS + next.get(), server.dump("right", "Music", SwapServer.INDEX).size());
   }
@@ -201,6 +201,6 @@ class SwapThrottlingTest {
     server.swaps.begin(SwapServer.ACCOUNT, List.of("Music"), "right", false);
     server.awaitState("Music", "CUT_OVER");
     assertTrue(List.copyOf(problems).get(1).contains("did not respond"), problems::toString);
-    assertEquals("", server.status("Music").problem());
+    assertEquals(Optional.empty(), server.status("Music").problem());
   }
 }
