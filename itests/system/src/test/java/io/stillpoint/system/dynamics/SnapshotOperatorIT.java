@@ -80,9 +80,9 @@ class SnapshotOperatorIT {
       Workloads.await("three sessions block the drop", () -> tour.holders().size() == 3);
       assertLinesMatch(
           List.of(
-              ".*Z +1  export .* on 3 objects",
-              ".*Z +2  export .* on 3 objects",
-              ".*Z +pid \\d+ pg_dump from 127.0.0.1 .* on 3 objects"),
+              ".*Z +1  export .* on 4 objects",
+              ".*Z +2  export .* on 4 objects",
+              ".*Z +pid \\d+ pg_dump from 127.0.0.1 .* on 4 objects"),
           server
               .command("poller:status")
               .lines()
@@ -98,7 +98,8 @@ class SnapshotOperatorIT {
     server.command("table:verify", TABLE, "--rate", "1", "--no-wait");
     awaitInfo("slots: +0 of 1.*Holds a slot: +verification");
     server.command("backup:create", TABLE, "--name", "first");
-    server.command("backup:restore", "first", "Copy", "--to", "pg", "--no-wait");
+    server.command("setting:set", "place.Copy=pg");
+    server.command("backup:restore", "first", "Copy", "--no-wait");
     awaitInfo("permits: +5 of 5.*Waits for a slot: +restore of Copy");
   }
 
