@@ -47,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,9 @@ final class WriteHandler extends BackupJobHandler {
 
   /** Yields the next item, or null at the end. It is opened along with the next three fields. */
   private @Nullable Supplier<StoredItem> input;
+
+  /** Tells whether an operator has closed the snapshot that is the input. */
+  private BooleanSupplier isInputCanceled = () -> false;
 
   private Runnable closeInput = () -> {};
   private @Nullable TableDefinition definition;
@@ -135,6 +139,9 @@ final class WriteHandler extends BackupJobHandler {
     try {
       return write();
     } catch (StorageException | ServiceException e) {
+      if (isInputCanceled.getAsBoolean()) {
+        return new Step.Stop(Problem.of(Problem.Code.CANCELED, "Canceled by snapshot:close."));
+      }
       if (job().kind() == BackupJob.Kind.EXPORT
           && context
               .locateUnlessDropped(job().table())
@@ -338,6 +345,7 @@ final class WriteHandler extends BackupJobHandler {
 
   private void read(OpenSnapshot snapshot, String instance, @Nullable Predecessors predecessors) {
     closeInput = snapshot::close;
+    isInputCanceled = snapshot::isCanceled;
     yieldTo(instance);
     input = () -> StoredItem.ofNullable(snapshot.next());
     definition = forManifest(snapshot.definition());

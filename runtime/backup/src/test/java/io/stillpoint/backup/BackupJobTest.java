@@ -145,6 +145,35 @@ class BackupJobTest extends BackupFixture {
     }
   }
 
+  private void closeSnapshotsOnceOpen() {
+    server.onStep =
+        step -> server.snapshots.list().forEach(open -> server.snapshots.close(open.id()));
+  }
+
+  @Test
+  @Tag("BKP-7")
+  void cancelsBackupWhoseSnapshotAnOperatorCloses() throws IOException {
+    closeSnapshotsOnceOpen();
+    assertEquals(
+        "Canceled by snapshot:close.", server.expect(server.startBackup(), "CANCELED").problem());
+    assertEquals(List.of(), server.backups.list());
+    assertEquals(List.of(), server.files());
+  }
+
+  @Test
+  @Tag("BKP-7")
+  void cancelsExportWhoseSnapshotAnOperatorCloses() {
+    closeSnapshotsOnceOpen();
+    server.client.ok(
+        "ExportTableToPointInTime",
+        "{'TableArn':'arn:aws:dynamodb:us-east-1:" + ACCOUNT + ":table/Music','S3Bucket':'files'}");
+    BackupJob export = server.service.jobs().all().get(0).job();
+    server.expect(export.id(), "CANCELED");
+    assertContains(
+        "'FailureMessage':'Canceled by snapshot:close.'",
+        server.client.ok("DescribeExport", "{'ExportArn':'" + export.arn() + "'}"));
+  }
+
   @Test
   @Tag("SNAP-8")
   void restoreAndOnlineCopyNeedSlots() {
