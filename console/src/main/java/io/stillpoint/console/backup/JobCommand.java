@@ -31,7 +31,7 @@ abstract class JobCommand extends ShellCommand {
   /** Describes the result of the completed job. */
   String describe(Backups backups, JobSummary job) {
     return "Table '%s' is ACTIVE: %s.\n%s"
-        .formatted(job.table(), JobDisplay.formatProgress(job), job.problem())
+        .formatted(job.table(), JobDisplay.formatProgress(job), job.problem().orElse(""))
         .strip();
   }
 

@@ -122,9 +122,9 @@ final class RestoreAll {
       } else if (table.action() == Action.RESTORING) {
         JobSummary job = command.follow(table.job());
         if (job.finished() && job.stage() != Stage.COMPLETED) {
-          failures.add(name(table) + ": " + job.problem());
-        } else if (job.finished() && !job.problem().isEmpty()) {
-          warnings.add(job.problem());
+          failures.add(name(table) + ": " + job.problem().orElse(""));
+        } else if (job.finished()) {
+          job.problem().ifPresent(warnings::add);
         }
       }
     }

@@ -25,7 +25,7 @@ public final class JobDisplay {
   /** Returns false if the shell has closed. */
   private static boolean showProgress(JobSummary job) {
     // A narrow terminal cuts the line, so the numbers and any problem come first.
-    String problem = job.problem().isEmpty() ? "" : job.problem() + " ";
+    String problem = job.problem().map(text -> text + " ").orElse("");
     String subject =
         "(%s, job %s)"
             .formatted(job.hasTable() ? job.table() + " " + job.kind() : job.kind(), job.id());
@@ -57,7 +57,7 @@ public final class JobDisplay {
           Formats.words(job.state().name()),
           Formats.time(job.startedAt()),
           formatProgress(job),
-          job.problem());
+          job.problem().orElse(""));
     }
     return jobs.isEmpty() ? "No jobs in the last day." : text.toString();
   }
@@ -83,10 +83,7 @@ public final class JobDisplay {
 
   /** Says why a job did not complete. */
   public static String notCompleted(JobSummary job) {
-    String reason =
-        job.problem().isEmpty()
-            ? "It is " + Formats.words(job.state().name()) + "."
-            : job.problem();
+    String reason = job.problem().orElse("It is " + Formats.words(job.state().name()) + ".");
     String ofTable = job.hasTable() ? " of '" + job.table() + "'" : "";
     return "The " + job.kind() + ofTable + " did not complete: " + reason;
   }

@@ -42,14 +42,14 @@ public final class JobWait extends ReadOnlyCommand {
     return switch (job.stage()) {
       case COMPLETED -> {
         if (job.problemCode() == Problem.Code.MISMATCHES) {
-          throw CommandException.failedWithOutput(text, job.problem());
+          throw CommandException.failedWithOutput(text, job.problem().orElse(""));
         }
         yield text;
       }
       case CONTINUOUS -> {
         if (job.stalled() || job.problemCode() == Problem.Code.FAILURE) {
           throw CommandException.failedWithOutput(
-              text, "The job is not keeping up. " + job.problem());
+              text, "The job is not keeping up. " + job.problem().orElse(""));
         }
         yield text;
       }

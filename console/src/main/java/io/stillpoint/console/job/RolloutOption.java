@@ -24,7 +24,7 @@ public final class RolloutOption {
     if (!job.finished()) {
       throw CommandException.failed("Stopped waiting; see job:wait " + id + ".");
     } else if (job.stage() != JobState.Stage.COMPLETED) {
-      throw CommandException.failed("The rollout failed. " + job.problem());
+      throw CommandException.failed("The rollout failed. " + job.problem().orElse(""));
     }
     return "All running servers have the change.";
   }

@@ -155,7 +155,8 @@ class BackupJobTest extends BackupFixture {
   void cancelsBackupWhoseSnapshotAnOperatorCloses() throws IOException {
     closeSnapshotsOnceOpen();
     assertEquals(
-        "Canceled by snapshot:close.", server.expect(server.startBackup(), "CANCELED").problem());
+        "Canceled by snapshot:close.",
+        server.expect(server.startBackup(), "CANCELED").problem().orElse(""));
     assertEquals(List.of(), server.backups.list());
     assertEquals(List.of(), server.files());
   }
@@ -359,7 +360,7 @@ class BackupJobTest extends BackupFixture {
         };
     assertContains(
         "has lost items",
-        server.expect(server.backups.restore(id, "Copy", null), "FAILED").problem());
+        server.expect(server.backups.restore(id, "Copy", null), "FAILED").problem().orElse(""));
     server.awaitAbsent("Copy");
   }
 }

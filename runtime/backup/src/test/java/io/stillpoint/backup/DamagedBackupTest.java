@@ -89,7 +89,7 @@ class DamagedBackupTest extends BackupFixture {
 
   private String restoreFailure() {
     try {
-      return server.expect(server.backups.restore(id, "Copy", null), "FAILED").problem();
+      return server.expect(server.backups.restore(id, "Copy", null), "FAILED").problem().orElse("");
     } catch (AdminException e) {
       return e.getMessage();
     }

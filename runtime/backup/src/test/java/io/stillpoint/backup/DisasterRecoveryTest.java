@@ -251,7 +251,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     enableRecovery(server, "Music");
     String id = server.backups.create(ACCOUNT, "Music", "refused", 0);
     JobSummary job = server.jobs.await(id, running -> running.problem().isEmpty());
-    assertContains("store.encryptionKey", job.problem());
+    assertContains("store.encryptionKey", job.problem().orElse(""));
     assertFalse(Files.exists(folder.resolve("store/continuous")));
 
     Files.writeString(secret, "k".repeat(32));
@@ -332,7 +332,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
             Stream.concat(
                         copy.service.continuous().status().stream()
                             .map(each -> each.problem().orElse("")),
-                        copy.jobs.list().stream().map(JobSummary::problem))
+                        copy.jobs.list().stream().flatMap(job -> job.problem().stream()))
                     .filter(problem -> problem.contains("another copy"))
                     .count()
                 == 3);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -68,7 +69,7 @@ class FlushTest {
 
     String restore = server.backups.restore(backup, "Copy", null);
 
-    assertEquals("", server.expect(restore, "COMPLETED").problem());
+    assertEquals(Optional.empty(), server.expect(restore, "COMPLETED").problem());
     assertEquals(List.of("CREATING", "CREATING"), seenAtFlush);
     assertEquals(server.contents(TABLE), server.contents("Copy"));
   }
@@ -83,7 +84,7 @@ class FlushTest {
         server.backups.importTable(
             new Backups.ImportRequest(ACCOUNT, "Copy", file, definition, null, null));
 
-    assertContains(NOTE, server.expect(job, "COMPLETED").problem());
+    assertContains(NOTE, server.expect(job, "COMPLETED").problem().orElse(""));
   }
 
   @Test
@@ -100,7 +101,7 @@ class FlushTest {
 
     String restore = server.backups.restore(backup, "Copy", null);
 
-    assertContains(NOTE, server.expect(restore, "COMPLETED").problem());
+    assertContains(NOTE, server.expect(restore, "COMPLETED").problem().orElse(""));
   }
 
   @Test

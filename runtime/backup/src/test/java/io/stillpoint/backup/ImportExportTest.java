@@ -314,7 +314,8 @@ class ImportExportTest extends BackupFixture {
     server.service.start(planted);
 
     assertContains(
-        "is not signed", server.jobs.await(planted.id(), job -> job.problem().isEmpty()).problem());
+        "is not signed",
+        server.jobs.await(planted.id(), job -> job.problem().isEmpty()).problem().orElse(""));
     List<SensitiveRecord> waiting = server.signatures.unconfirmed();
     assertContains("secret.json", waiting.get(0).content());
     server.signatures.confirm(waiting);

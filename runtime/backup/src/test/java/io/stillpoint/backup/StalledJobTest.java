@@ -19,6 +19,7 @@ import io.stillpoint.engine.testing.TestBackend;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.hc.api.Result;
@@ -65,7 +66,7 @@ class StalledJobTest {
         "a " + kind + " job reports: " + text,
         () ->
             jobs.list().stream()
-                .filter(job -> job.kind().equals(kind) && job.problem().contains(text))
+                .filter(job -> job.kind().equals(kind) && job.problem().orElse("").contains(text))
                 .findAny()
                 .orElse(null));
   }
@@ -118,7 +119,7 @@ class StalledJobTest {
     await("a retry has begun", () -> server.stored("Copy").revision() > revision);
     assertWarnsAfterStallTime(SlowBackend.TIMEOUT);
     slow.capacity = Integer.MAX_VALUE;
-    assertEquals("", server.expect(id, "COMPLETED").problem());
+    assertEquals(Optional.empty(), server.expect(id, "COMPLETED").problem());
     awaitHealthy();
   }
 

@@ -87,10 +87,7 @@ final class MigrationReporter {
     Checkpoint.Messages messages = checkpoint.messages();
 
     Optional<String> problem =
-        report
-            .map(each -> each.explain(messages.problem().orElse("")))
-            .filter(text -> !text.isEmpty())
-            .or(messages::problem);
+        report.map(each -> each.explain(messages.problem())).orElse(messages.problem());
     Problem.Code code =
         messages.problem().isEmpty()
             ? report.map(each -> each.problem().code()).orElse(Problem.Code.NONE)

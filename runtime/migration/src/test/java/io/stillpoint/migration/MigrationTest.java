@@ -558,7 +558,7 @@ class MigrationTest {
     timesOutFor = Thread.currentThread();
     List<JobSummary> listed = jobs.list().stream().filter(isUnavailable).toList();
     assertEquals(3, listed.size());
-    listed.forEach(job -> assertContains("timed out", job.problem()));
+    listed.forEach(job -> assertContains("timed out", job.problem().orElse("")));
     assertEquals(1, timeouts.getAndSet(0), "calls for job:list");
     assertEquals(3, target.migrations.list().size());
     assertEquals(1, timeouts.get(), "calls for migration:status");

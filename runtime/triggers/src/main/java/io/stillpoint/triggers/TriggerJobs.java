@@ -64,9 +64,7 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
 
   /** Includes what only the runner knows, such as a stall. */
   Summary summarize(JobReport report) {
-    return summarize(
-        report.job(),
-        known -> Optional.of(report.explain(known.orElse(""))).filter(text -> !text.isEmpty()));
+    return summarize(report.job(), report::explain);
   }
 
   private Summary summarize(Job job, UnaryOperator<Optional<String>> explain) {

@@ -310,9 +310,7 @@ public final class ContinuousBackups implements AutoCloseable {
     return new Status(
         archiver.table(),
         Duration.between(latest, now),
-        archiver.asleep()
-            ? idle.problem()
-            : Optional.of(archiver.problem()).filter(text -> !text.isEmpty()));
+        archiver.asleep() ? idle.problem() : archiver.problem());
   }
 
   private Set<String> growingFolders() {

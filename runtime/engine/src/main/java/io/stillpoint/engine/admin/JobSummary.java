@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reports a background job of any kind. No component is null.
@@ -31,7 +32,7 @@ public record JobSummary(
     Progress progress,
     long bytes,
     Instant startedAt,
-    String problem,
+    Optional<String> problem,
     Problem.Code problemCode,
     List<JobAction> actions) {
   public JobSummary {

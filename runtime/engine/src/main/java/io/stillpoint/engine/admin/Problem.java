@@ -34,14 +34,14 @@ public record Problem(Code code, String clientText, String operatorText) {
     WARNING
   }
 
-  /** Creates a problem whose text clients may read. An empty text gives {@link #NONE}. */
+  /** Creates a problem whose text clients may read. */
   public static Problem of(Code code, String text) {
-    return text.isEmpty() ? NONE : new Problem(code, text, text);
+    return new Problem(code, text, text);
   }
 
-  /** Creates a problem whose text only operators may read. An empty text gives {@link #NONE}. */
+  /** Creates a problem whose text only operators may read. */
   public static Problem forOperator(Code code, String text) {
-    return text.isEmpty() ? NONE : new Problem(code, ClientMessages.SEE_LOG, text);
+    return new Problem(code, ClientMessages.SEE_LOG, text);
   }
 
   /** Creates a problem whose text only operators may read, or {@link #NONE} without a text. */

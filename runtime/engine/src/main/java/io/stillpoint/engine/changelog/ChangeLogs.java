@@ -175,7 +175,8 @@ public final class ChangeLogs implements AutoCloseable {
       Duration lag = lag(status);
       String upkeepProblem = status.task().upkeepProblem;
       if (lag.compareTo(MAX_LAG) > 0) {
-        problems.add((log + "is " + lag.toSeconds() + " s behind. " + status.problem()).strip());
+        problems.add(
+            (log + "is " + lag.toSeconds() + " s behind. " + status.problem().orElse("")).strip());
       } else if (upkeepProblem != null) {
         problems.add(log + "keeps growing, because it cannot be trimmed. " + upkeepProblem);
       }

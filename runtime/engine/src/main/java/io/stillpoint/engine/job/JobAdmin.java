@@ -14,6 +14,8 @@ import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.support.concurrent.Backoff;
+import io.stillpoint.support.concurrent.Retry;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -41,6 +44,7 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration HOME_RESTART_TIMEOUT = Duration.ofMinutes(5);
 
   private final JobMonitor monitor;
 
@@ -198,16 +202,15 @@ public final class JobAdmin implements Jobs, MetricSource {
   private <T> T acrossHomeRestart(Supplier<T> read) {
     BooleanSupplier restarting =
         () -> monitor.registry().backends().suspensions().find(monitor.registry().home()) != null;
-    while (true) {
-      boolean wasRestarting = restarting.getAsBoolean();
-      try {
-        return read.get();
-      } catch (AdminException e) {
-        if (!(wasRestarting || restarting.getAsBoolean()) || !Wait.pause(POLL_INTERVAL)) {
-          throw e;
-        }
-      }
-    }
+    AtomicBoolean wasRestarting = new AtomicBoolean();
+    return Retry.on(AdminException.class, e -> wasRestarting.get() || restarting.getAsBoolean())
+        .withBackoff(new Backoff(POLL_INTERVAL, POLL_INTERVAL))
+        .call(
+            Deadline.after(HOME_RESTART_TIMEOUT),
+            () -> {
+              wasRestarting.set(restarting.getAsBoolean());
+              return read.get();
+            });
   }
 
   @Override

@@ -106,7 +106,7 @@ public final class JobDescription {
         stalled ? withoutRate(latest) : shown(latest, current),
         progress == null ? report.bytes() : bytes,
         requireNonNullElse(startedAt, report.startedAt()),
-        finished ? known.operatorText() : report.explain(known.operatorText()),
+        finished ? known.description() : report.explain(known.description()),
         finished || known.exists() ? known.code() : report.problem().code(),
         finished || !report.isRunning() ? List.of() : actions);
   }
@@ -124,7 +124,7 @@ public final class JobDescription {
         shown(requireNonNullElse(progress, Progress.NONE), state),
         bytes,
         requireNonNull(startedAt, "startedAt"),
-        problem.operatorText(),
+        problem.description(),
         problem.code(),
         List.of());
   }

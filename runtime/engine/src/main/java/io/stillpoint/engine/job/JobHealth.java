@@ -40,7 +40,8 @@ public final class JobHealth implements MetricSource, HealthCheck {
 
   private static String warning(JobSummary job) {
     String which = job.hasTable() ? "for '" + job.table() + "'" : job.id();
-    String text = "The %s job %s is stalled. %s".formatted(job.kind(), which, job.problem());
+    String text =
+        "The %s job %s is stalled. %s".formatted(job.kind(), which, job.problem().orElse(""));
     return text.endsWith(".") ? text : text + ".";
   }
 

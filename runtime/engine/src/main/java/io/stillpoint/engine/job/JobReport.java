@@ -61,17 +61,16 @@ public record JobReport(
    *
    * @param known what the job's own record says, or empty; included in the result
    */
-  public String explain(String known) {
-    String latest = problem.operatorText();
+  public Optional<String> explain(Optional<String> known) {
     // A handler often reports what its record says, which the operator need not read twice.
-    String cause = known.contains(latest) ? known : (known + " " + latest).strip();
+    boolean repeated = known.isPresent() && known.get().contains(problem.operatorText());
+    Optional<String> cause = repeated ? known : Problem.join(known, problem.description());
     if (!isStalled()) {
       return cause;
     }
-    return JobMonitor.describeStall(idle)
-        + " "
-        + (cause.isEmpty()
-            ? "It has reported no error; its last owner is " + job.owner() + "."
-            : cause);
+    return Optional.of(
+        JobMonitor.describeStall(idle)
+            + " "
+            + cause.orElse("It has reported no error; its last owner is " + job.owner() + "."));
   }
 }

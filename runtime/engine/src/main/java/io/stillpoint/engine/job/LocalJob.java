@@ -9,6 +9,7 @@ import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -154,8 +155,8 @@ public final class LocalJob {
         bytes,
         startedAt,
         stalled
-            ? (JobMonitor.describeStall(idle) + " " + problem.operatorText()).strip()
-            : problem.operatorText(),
+            ? Problem.join(Optional.of(JobMonitor.describeStall(idle)), problem.description())
+            : problem.description(),
         problem.code(),
         stage.isFinished() ? List.of() : actions);
   }

@@ -87,7 +87,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
    *     dealt with every write that was acknowledged before
    */
   public record Status<T>(
-      TableHandle copy, T task, String problem, boolean asleep, Instant idleAt) {
+      TableHandle copy, T task, Optional<String> problem, boolean asleep, Instant idleAt) {
     public TableDefinition table() {
       return copy.definition();
     }
@@ -201,7 +201,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
   private final class Polled {
     private final T task;
     private LocatedTable copy;
-    private String problem = "";
+    private @Nullable String problem;
     private int failures;
 
     /** The time of the last survey if that found no write notice; otherwise null. */
@@ -235,7 +235,8 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
     }
 
     Status<T> status() {
-      return new Status<>(copy.toHandle(), task, problem, cancelAlarm != null, idleAt);
+      return new Status<>(
+          copy.toHandle(), task, Optional.ofNullable(problem), cancelAlarm != null, idleAt);
     }
 
     boolean hasChangedSince(Survey survey) {
@@ -312,7 +313,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
 
     private void onSuccess(NextRun next, boolean wasIdle) {
       synchronized (TablePoller.this) {
-        problem = "";
+        problem = null;
         failures = 0;
         Duration due = next.whileIdle();
         if (due == null || !wasIdle || woken) {
@@ -335,7 +336,7 @@ public final class TablePoller<T extends TablePoller.Task> implements AutoClosea
           remove();
           return;
         }
-        if (problem.isEmpty() && !closed) {
+        if (problem == null && !closed) {
           LOG.info(
               "The {} of table '{}' will retry: {}",
               name,

@@ -152,7 +152,7 @@ class JobLifecycleTest {
     assertEquals("STOPPING", summary().state().name());
     first.close();
     run(attempt -> COMPLETED);
-    assertEquals("Damaged.", awaitEnd().problem());
+    assertEquals("Damaged.", awaitEnd().problem().orElse(""));
   }
 
   @Test
@@ -163,7 +163,7 @@ class JobLifecycleTest {
         reason -> {
           throw new TransientException("Away.");
         });
-    assertEquals("Damaged. Partial work may remain: Away.", awaitEnd().problem());
+    assertEquals("Damaged. Partial work may remain: Away.", awaitEnd().problem().orElse(""));
   }
 
   @Test
@@ -185,7 +185,7 @@ class JobLifecycleTest {
           return new Step.Blocked(Bytes.EMPTY, Duration.ofMillis(10));
         });
     store.withdraw(ID, Bytes.EMPTY, DAMAGED);
-    assertEquals("Damaged.", awaitEnd().problem());
+    assertEquals("Damaged.", awaitEnd().problem().orElse(""));
     assertTrue(store.find(ID).orElseThrow().endedAs(Stage.FAILED));
   }
 

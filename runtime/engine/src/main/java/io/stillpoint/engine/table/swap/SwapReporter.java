@@ -158,9 +158,8 @@ final class SwapReporter {
     return monitor.unfinished(SwapJobs.QUEUE).stream()
         .filter(report -> SwapJobs.keyOf(report.job()).equals(record.key()))
         .findAny()
-        .map(report -> report.explain(known.orElse("")))
-        .filter(text -> !text.isEmpty())
-        .or(() -> known);
+        .map(report -> report.explain(known))
+        .orElse(known);
   }
 
   private OptionalLong changedKeys(String instance, Member member) {
