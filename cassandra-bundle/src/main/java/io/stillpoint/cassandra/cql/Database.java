@@ -239,8 +239,8 @@ public final class Database implements AutoCloseable {
   }
 
   /** Repeats an idempotent action after {@linkplain CqlErrors#isRetryable retryable} failures. */
-  public <T> T retrying(Deadline deadline, Retry.Attempt<T, RuntimeException> action) {
-    return retry.call(deadline, action);
+  public <T> T retrying(Deadline deadline, Supplier<T> action) {
+    return retry.call(deadline, action::get);
   }
 
   /** Repeats a conditional change, which returns empty if another server's change came first. */

@@ -224,6 +224,4 @@ abstract class DirectWriteCases extends TwoServerCases {
     }
     assertEquals(Integer.toString(ROUNDS), value(table.at(), A));
   }
-
-  /** Makes a write, and returns whether it was a direct one. */
 }
