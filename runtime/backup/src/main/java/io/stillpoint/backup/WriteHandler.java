@@ -70,7 +70,11 @@ final class WriteHandler extends BackupJobHandler {
   private final Executor compressors;
   private final LogPins pins;
   private final ItemSources sources;
-  private final JobBudget.Claim claim;
+  private final JobBudget.Claim heapShare;
+
+  /** The job's place in the queue, while it waits on a backend whose snapshots take slots. */
+  private final JobBudget.Claim slot;
+
   private final BackupFolder folder;
 
   /** Keeps the file names of this attempt apart from those of all others. */
@@ -111,11 +115,9 @@ final class WriteHandler extends BackupJobHandler {
     this.onStarted = onStarted;
     this.sources = sources;
     this.pins = pins;
-    claim =
-        context
-            .host()
-            .budget()
-            .claim(Category.BACKUP, () -> job.kind().label() + " of " + job.table().name());
+    Supplier<String> purpose = () -> job.kind().label() + " of " + job.table().name();
+    heapShare = context.host().budget().claim(Category.BACKUP, purpose);
+    slot = context.host().budget().claim(Category.LONG_READ, purpose);
     folder = new BackupFolder(context, job);
     filePrefix = "g" + attempt.token().generation() + "-" + UUID.randomUUID();
   }
@@ -170,8 +172,9 @@ final class WriteHandler extends BackupJobHandler {
         }
         closeInput = archive::close;
       }
-      if (!claim.tryAcquireHeapShare()) {
-        return waitForTurn(claim.waitReason());
+      if (!heapShare.tryAcquireHeapShare()) {
+        slot.close();
+        return waitForTurn(heapShare.waitReason());
       }
       if (archive != null && !archive.prepare(Deadline.after(STEP_DURATION))) {
         return repeatedWork();
@@ -179,9 +182,10 @@ final class WriteHandler extends BackupJobHandler {
       try {
         estimatedItems = archive != null ? openArchive(archive) : openTable(writer);
       } catch (LimitExceededException e) {
-        claim.close();
-        return waitFor("Waiting for a snapshot permit: " + e.getMessage());
+        heapShare.close();
+        return waitFor("Waiting to open a snapshot: " + e.getMessage());
       }
+      slot.close();
       // A logged copy reports after its first step, by which a small table has its instant.
       if (loggedCopy == null) {
         report(new Work(0, estimatedItems));
@@ -302,7 +306,7 @@ final class WriteHandler extends BackupJobHandler {
     Predecessors predecessors = listPredecessors();
     String purpose = job().kind().label() + " " + job().id();
     Optional<OpenSnapshot> snapshot =
-        context.snapshots().openForBackup(table.account(), table.name(), purpose);
+        context.snapshots().openForBackup(table.account(), table.name(), purpose, slot);
     if (snapshot.isEmpty() && canUseLog) {
       long estimate = context.host().estimateItems(located);
       openLoggedCopy(writer);
@@ -461,7 +465,7 @@ final class WriteHandler extends BackupJobHandler {
     Phase phase = checkpoint().map(WriteCheckpoint::phase).orElse(Phase.COPYING);
     Step committed =
         new Step.More(new WriteCheckpoint(phase, info.requireOrigin().time(), null).encode());
-    // A token does not show a cancellation, which takes effect until the manifests are written.
+    // Publishing does not notice a cancellation, so check for one before writing the manifests.
     attempt.save(committed);
     folder.writeManifests(manifest);
     // A paused former owner must not list a backup that has been deleted since.
@@ -488,7 +492,8 @@ final class WriteHandler extends BackupJobHandler {
   @Override
   public void close() {
     onStarted.run();
-    claim.close();
+    heapShare.close();
+    slot.close();
     closeInput.run();
     // The runner retains the handler of a failed attempt, so drop the buffers.
     writer = null;

@@ -24,6 +24,7 @@ import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.OpenSnapshot;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.format.table.RestoreSummary;
+import io.stillpoint.support.config.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,8 +116,7 @@ class BackupJobTest extends BackupFixture {
     String id = server.backUp();
     server.expect(server.backups.restore(id, "Copy", null), "COMPLETED");
     assertContains("'Count':5", server.client.ok("Scan", "{'TableName':'Copy','IndexName':'byV'}"));
-    try (OpenSnapshot snapshot =
-        server.source.openForBackup(ACCOUNT, "Copy", "test").orElseThrow()) {
+    try (OpenSnapshot snapshot = server.source.open(ACCOUNT, "Copy", "test", false)) {
       assertContains(
           id, snapshot.definition().setting(RestoreSummary.SETTING).orElseThrow().backupArn());
       assertNull(server.engine.describe("Copy").get("RestoreSummary"));
@@ -126,7 +126,7 @@ class BackupJobTest extends BackupFixture {
   @Test
   @Tag("LITE-3")
   void waitsForSlotAndNamesItsHolder() {
-    OpenSnapshot holder = server.source.openForBackup(ACCOUNT, TABLE, "test").orElseThrow();
+    OpenSnapshot holder = server.source.open(ACCOUNT, TABLE, "test", false);
     String id = server.startBackup();
     awaitProblem("the only slot is taken: 1 snapshot");
     holder.close();
@@ -134,9 +134,31 @@ class BackupJobTest extends BackupFixture {
   }
 
   @Test
+  @Tag("LITE-3")
+  void laterJobDoesNotOvertakeBackupThatWaitsForSlot() {
+    Map<String, Object> properties = TestEngine.properties("local");
+    properties.put(BackendProperties.SLOTS, 1);
+    properties.put(InstanceSettings.SNAPSHOTS_TAKE_SLOTS, true);
+    server.engine.backends.services().updateStorage(backend.storage(), properties);
+    JobBudget budget = server.engine.backends.budget();
+    try (JobBudget.Claim later = budget.claim(JobBudget.Category.TRANSFER, () -> "later swap")) {
+      String id;
+      try (JobBudget.Claim first = budget.claim(JobBudget.Category.TRANSFER, () -> "first swap")) {
+        first.acquireNow("local");
+        id = server.startBackup();
+        awaitProblem("taken by: first swap.");
+        assertFalse(later.tryAcquire("local"));
+        assertEquals(List.of("backup of Music", "later swap"), budget.waiters("local"));
+      }
+      server.expect(id, "COMPLETED");
+      later.acquireNow("local");
+    }
+  }
+
+  @Test
   @Tag("BKP-7")
   void cancelsBackupThatWaitsForSlot() {
-    try (OpenSnapshot holder = server.source.openForBackup(ACCOUNT, TABLE, "test").orElseThrow()) {
+    try (OpenSnapshot holder = server.source.open(ACCOUNT, TABLE, "test", false)) {
       String id = server.startBackup();
       awaitProblem("the only slot is taken");
       server.jobs.cancel(id);

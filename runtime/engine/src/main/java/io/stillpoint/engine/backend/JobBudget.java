@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  *       requests. A {@link Throttle} keeps it to a rate that the operator has set.
  * </ul>
  *
- * <p>Two rules prevent deadlocks. A job has one claim, so it cannot hold a slot of one instance
- * while it waits for another's. And a job releases its slot before it waits for another job or a
- * snapshot permit.
+ * <p>Two rules prevent deadlocks. A job has one claim to a slot, so it cannot hold a slot of one
+ * instance while it waits for another's. And a job releases its slot before it waits for another
+ * job or a snapshot permit.
  *
  * <p>No call waits for a resource. Thread-safe.
  */
@@ -221,18 +221,23 @@ public final class JobBudget {
     }
 
     /**
-     * Like {@link #tryAcquire}, for work that does not wait for its turn.
+     * Like {@link #tryAcquire}, but a refusal is an error for the operator.
      *
      * @throws LimitExceededException if no slot is free, naming the holders
      */
     public void acquireNow(String wanted) {
       if (!tryAcquire(wanted)) {
         List<String> ahead = new ArrayList<>(holders(wanted));
-        releaseSlot();
-        waiters(wanted).forEach(waiter -> ahead.add(waiter + " (waiting)"));
+        waitersAhead(wanted).forEach(waiter -> ahead.add(waiter + " (waiting)"));
         throw new LimitExceededException(
             "Instance '%s' has no free slot. Its slots are taken by: %s. Wait for one to finish, or cancel one (see job:list)."
                 .formatted(wanted, String.join(", ", ahead)));
+      }
+    }
+
+    private List<String> waitersAhead(String wanted) {
+      synchronized (JobBudget.this) {
+        return describe(select(wanted, false).stream().takeWhile(other -> other != this).toList());
       }
     }
 

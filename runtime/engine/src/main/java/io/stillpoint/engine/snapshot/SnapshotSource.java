@@ -118,10 +118,18 @@ public final class SnapshotSource {
    * @throws ServiceException if the instance or the metadata store is unavailable
    */
   public OpenSnapshot open(String account, String table, String purpose, boolean anyOrder) {
+    try (JobBudget.Claim slot =
+        backends.budget().claim(Category.LONG_READ, () -> "snapshot of " + table)) {
+      return open(account, table, purpose, anyOrder, slot);
+    }
+  }
+
+  private OpenSnapshot open(
+      String account, String table, String purpose, boolean anyOrder, JobBudget.Claim slot) {
     TableRegistration row = registration(account, table);
     return Retry.onResult()
         .atMost(MAX_OPEN_ATTEMPTS)
-        .callUntil(() -> tryOpen(row, account, table, purpose, anyOrder), Optional::isPresent)
+        .callUntil(() -> tryOpen(row, purpose, anyOrder, slot), Optional::isPresent)
         .orElseThrow(
             () ->
                 new TransientException(
@@ -130,12 +138,12 @@ public final class SnapshotSource {
 
   /** Returns empty if a swap cut over after the table was located. */
   private Optional<OpenSnapshot> tryOpen(
-      TableRegistration row, String account, String table, String purpose, boolean anyOrder) {
+      TableRegistration row, String purpose, boolean anyOrder, JobBudget.Claim slot) {
     LocatedTable copy = servingCopy(row);
     String instance = copy.instance();
     SnapshotEngine engine = directory.snapshots(instance);
     SampledItems sample = new SampledItems(backends, instance, copy.stored());
-    TableSnapshot opened = openWithinSlots(engine, instance, account, table);
+    TableSnapshot opened = openWithinSlots(engine, instance, row, slot);
     if (isServing(TableSnapshots.definition(opened.table()).swap())) {
       return Optional.of(track(engine, opened, instance, purpose, anyOrder).checking(sample));
     }
@@ -148,14 +156,13 @@ public final class SnapshotSource {
    * because only the engine counts jobs. The claim lasts until the backend counts the snapshot.
    */
   private TableSnapshot openWithinSlots(
-      SnapshotEngine engine, String instance, String account, String table) {
-    try (JobBudget.Claim claim =
-        backends.budget().claim(Category.LONG_READ, () -> "snapshot of " + table)) {
-      if (snapshotsTakeSlots(instance)) {
-        claim.acquireNow(instance);
-      }
+      SnapshotEngine engine, String instance, TableRegistration row, JobBudget.Claim slot) {
+    if (snapshotsTakeSlots(instance)) {
+      slot.acquireNow(instance);
+    }
+    try (slot) {
       return engine.openTableSnapshot(
-          account, table, Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
+          row.account(), row.name(), Deadline.after(SnapshotDirectory.OPEN_TIMEOUT));
     }
   }
 
@@ -169,11 +176,14 @@ public final class SnapshotSource {
    * Opens a snapshot of a table, or returns empty if its backend has no snapshots. The caller
    * closes the result.
    *
-   * @throws io.stillpoint.api.error.LimitExceededException if no permit is free
+   * @param slot a claim of the category LONG_READ, which the caller closes. After a refusal it
+   *     keeps the backup's place in the queue, so that later jobs do not overtake it
+   * @throws io.stillpoint.api.error.LimitExceededException if no permit or no required slot is free
    */
-  public Optional<OpenSnapshot> openForBackup(String account, String table, String purpose) {
+  public Optional<OpenSnapshot> openForBackup(
+      String account, String table, String purpose, JobBudget.Claim slot) {
     try {
-      return Optional.of(open(account, table, purpose, false));
+      return Optional.of(open(account, table, purpose, /* anyOrder= */ false, slot));
     } catch (UnsupportedException e) {
       return Optional.empty();
     } catch (MissingServiceException e) {
