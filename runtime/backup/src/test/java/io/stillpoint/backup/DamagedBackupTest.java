@@ -58,7 +58,7 @@ class DamagedBackupTest extends BackupFixture {
     assertRejected(
         file,
         Bytes.utf8(text.replace("\"formatVersion\":2", "\"formatVersion\":3")).array(),
-        "Use a newer Stillpoint");
+        "start the newer version");
     assertRejected(file, Bytes.utf8(text.substring(0, 100)).array(), "not a valid JSON object");
     assertRejected(file, Files.readAllBytes(manifests.get(1)), "belongs to another backup");
     assertRejected(file, null, Manifest.FILE + " is missing");

@@ -5,7 +5,6 @@ import static io.stillpoint.engine.codec.FieldType.HEX_KEY;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckpointFormat {
 
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
 
   /** The constant names are stored. */
   private enum StateType {
@@ -149,7 +148,7 @@ final class CheckpointFormat {
       fields ->
           new Messages(
               fields.required("source", TEXT, Messages::source),
-              fields.required("problem", OPTIONAL_TEXT, Messages::problem),
+              fields.optionalText("problem", Messages::problem),
               fields.required("notes", listOf(TEXT), Messages::notes));
 
   static final RecordCodec<Checkpoint> CODEC =

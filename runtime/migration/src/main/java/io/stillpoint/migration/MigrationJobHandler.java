@@ -1,9 +1,13 @@
 package io.stillpoint.migration;
 
+import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
+import static io.stillpoint.engine.codec.FieldType.LONG;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Entry;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -13,6 +17,7 @@ import io.stillpoint.migration.MigrationState.Copying;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -135,8 +140,19 @@ final class MigrationJobHandler implements JobHandler {
     }
   }
 
+  /** Shows the runner that the job advances. The job resumes from the checkpoint in its table. */
+  private record Position(long scanned, @Nullable Instant synced) {
+    static final RecordCodec<Position> CODEC =
+        RecordCodec.json(
+            "migration position",
+            fields ->
+                new Position(
+                    fields.required("scanned", LONG, Position::scanned),
+                    fields.optional("synced", ISO_TIME, Position::synced)));
+  }
+
   private static Bytes position(Checkpoint checkpoint) {
-    return Bytes.utf8(checkpoint.scanned() + " " + checkpoint.backlog().synced());
+    return Position.CODEC.encode(new Position(checkpoint.scanned(), checkpoint.backlog().synced()));
   }
 
   @Override

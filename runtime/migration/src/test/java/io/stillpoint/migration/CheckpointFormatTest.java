@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 class CheckpointFormatTest {
   @Test
   void refusesANewerFormat() {
-    Bytes stored = Bytes.utf8("{\"format\":3}");
+    Bytes stored = Bytes.utf8("{\"format\":99}");
     Exception refusal =
         assertThrows(UnreadableRecordException.class, () -> CheckpointFormat.CODEC.decode(stored));
-    assertTrue(refusal.getMessage().contains("Use a newer Stillpoint"), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains("start the newer version"), refusal.getMessage());
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.stillpoint.triggers;
 import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
@@ -46,7 +45,7 @@ record ShardState(
               fields.optional("waitingSince", ISO_TIME, ShardState::waitingSince),
               fields.required("delivered", LONG, ShardState::delivered),
               fields.required("deadLetters", LONG, ShardState::deadLetters),
-              fields.required("problem", OPTIONAL_TEXT, ShardState::problem));
+              fields.optionalText("problem", ShardState::problem));
 
   static final RecordCodec<List<ShardState>> CHECKPOINT =
       RecordCodec.json(

@@ -5,10 +5,13 @@ import static io.stillpoint.engine.codec.Golden.TABLE;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Position;
 import io.stillpoint.engine.changelog.Bookmark;
+import io.stillpoint.engine.codec.Golden;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import java.time.Instant;
@@ -91,5 +94,16 @@ class ArchiveGoldenTest {
         "logged-copy.changes.json", new CopyState.Changes(pinned, staged, 9L), CopyState.CODEC);
     assertSameFields(
         "logged-copy.merge.json", new CopyState.Merge(staged, 8, "m1"), CopyState.CODEC);
+  }
+
+  @Test
+  void fileWithPutAndDeletion() {
+    Bytes digest = Bytes.utf8("0123456789abcdef");
+    assertEquals(
+        List.of(
+            new ItemVersion(
+                1, digest, Bytes.utf8("{\"k\":{\"N\":\"7\"},\"v\":{\"S\":\"x\"}}"), Bytes.EMPTY),
+            new ItemVersion(2, digest, Bytes.EMPTY, Bytes.utf8("{\"k\":{\"N\":\"7\"}}"))),
+        ItemVersion.decompress(Golden.read("archive-file.gz"), 2));
   }
 }

@@ -3,7 +3,6 @@ package io.stillpoint.engine.catalog;
 import static io.stillpoint.engine.codec.FieldType.BINARY;
 import static io.stillpoint.engine.codec.FieldType.EPOCH_MILLIS;
 import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TABLE_ID;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
@@ -187,8 +186,8 @@ public record SwapRecord(
               fields.required("cutovers", LONG, SwapRecord::cutovers),
               fields.required("started", EPOCH_MILLIS, SwapRecord::startedAt),
               fields.required("changed", EPOCH_MILLIS, SwapRecord::changedAt),
-              fields.required("problem", OPTIONAL_TEXT, SwapRecord::problem),
-              fields.required("waitReason", OPTIONAL_TEXT, SwapRecord::waitReason),
+              fields.optionalText("problem", SwapRecord::problem),
+              fields.optionalText("waitReason", SwapRecord::waitReason),
               revision);
         });
   }

@@ -94,7 +94,7 @@ public record ChangeLog(
     List<Chunk> chunks = new ArrayList<>();
     for (Entry entry : range(Spaces.STREAM, range, CHUNKS_PER_READ, fetch).entries()) {
       if (entry.key().equals(locate(Chunk.key(from + chunks.size())))) {
-        chunks.add(new Chunk(from + chunks.size(), entry.value()));
+        chunks.add(Chunk.decode(from + chunks.size(), entry.value()));
       }
     }
     if (chunks.isEmpty()) {

@@ -3,6 +3,7 @@ package io.stillpoint.engine.changelog;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.format.entry.ChangeRecord;
+import io.stillpoint.format.table.UnsupportedFormatException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -38,6 +39,12 @@ public record Chunk(long number, Bytes value) {
 
   /** Keeps partitions small enough for Cassandra. */
   private static final int CHUNKS_PER_PARTITION = 256;
+
+  /** Checks the format number of a stored value, or of its header. */
+  static Chunk decode(long number, Bytes value) {
+    UnsupportedFormatException.check("The change log", value.array()[0], FORMAT);
+    return new Chunk(number, value);
+  }
 
   static int newNonce() {
     return RANDOM.nextInt(NO_NONCE + 1, NONCE_LIMIT);

@@ -17,7 +17,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -48,13 +47,6 @@ public final class FieldType<V> {
   /** A floating-point number as a string, because its range exceeds that of a stored number. */
   public static final FieldType<Double> DOUBLE =
       TEXT.as("a number", Double::valueOf, String::valueOf);
-
-  /** Text that may be absent, which is stored as an empty string. */
-  public static final FieldType<Optional<String>> OPTIONAL_TEXT =
-      TEXT.as(
-          "text",
-          text -> text.isEmpty() ? Optional.empty() : Optional.of(text),
-          text -> text.orElse(""));
 
   /** Bytes as a string in Base64. */
   public static final FieldType<Bytes> BINARY =

@@ -1,5 +1,6 @@
 package io.stillpoint.engine.codec;
 
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,12 @@ public sealed interface Fields<T> permits FieldReader, FieldWriter {
 
   /** Declares a field that is left out if its value is null. */
   <V> @Nullable V optional(String name, FieldType<V> type, Function<T, @Nullable V> getter);
+
+  /** Like {@link #optional}, for text that the record holds as an {@code Optional}. */
+  default Optional<String> optionalText(String name, Function<T, Optional<String>> getter) {
+    return Optional.ofNullable(
+        optional(name, FieldType.TEXT, record -> getter.apply(record).orElse(null)));
+  }
 
   /** Declares a component whose fields are stored among this record's own, without nesting. */
   <V> V inline(Layout<V> layout, Function<T, V> getter);

@@ -3,7 +3,6 @@ package io.stillpoint.engine.deployment;
 import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.OPTIONAL_TEXT;
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
 import static io.stillpoint.engine.codec.FieldType.listOf;
@@ -72,7 +71,7 @@ final class DeploymentFormat {
               fields.required("started", ISO_TIME, Rollout::started),
               fields.required("state", enumOf(Rollout.State.class), Rollout::state),
               fields.required("servers", listOf(TEXT), Rollout::servers),
-              fields.required("problem", OPTIONAL_TEXT, Rollout::problem));
+              fields.optionalText("problem", Rollout::problem));
 
   private static final Layout<Operator> OPERATOR =
       fields ->
@@ -95,7 +94,7 @@ final class DeploymentFormat {
       RecordCodec.json(
           "deployment record",
           fields -> {
-            fields.format("format", 1);
+            fields.format("format", 2);
             return new Revision(
                 fields.required("revision", LONG, Revision::number),
                 fields.required("id", TEXT, Revision::id),
@@ -120,7 +119,7 @@ final class DeploymentFormat {
                   fields.required("rollout", TEXT, Receipt::rollout),
                   fields.required("state", enumOf(Rollout.State.class), Receipt::state),
                   fields.required("outcome", enumOf(Receipt.Outcome.class), Receipt::outcome),
-                  fields.required("problem", OPTIONAL_TEXT, Receipt::problem)));
+                  fields.optionalText("problem", Receipt::problem)));
 
   private DeploymentFormat() {}
 

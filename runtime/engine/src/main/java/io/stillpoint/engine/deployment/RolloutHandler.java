@@ -1,11 +1,16 @@
 package io.stillpoint.engine.deployment;
 
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -77,7 +82,8 @@ final class RolloutHandler implements JobHandler {
         store.update(
             record -> record.active().equals(Optional.of(rollout)) ? record.with(next) : record);
       }
-      return new Step.Blocked(Bytes.utf8(next.state() + " " + next.servers()), POLL_INTERVAL);
+      return new Step.Blocked(
+          Position.CODEC.encode(new Position(next.state(), next.servers())), POLL_INTERVAL);
     } catch (AdminException e) {
       throw new JobDeclinedException(Throwables.message(e));
     }
@@ -146,5 +152,16 @@ final class RolloutHandler implements JobHandler {
     return rollout.state() == Rollout.State.APPLYING
         ? rollout.revert(server + ": " + reason + " The servers were told to revert.")
         : rollout.passBack(Optional.of(server + " has not reverted: " + reason));
+  }
+
+  /** Shows the runner that the job advances. The job resumes from the deployment record. */
+  private record Position(Rollout.State state, List<String> servers) {
+    static final RecordCodec<Position> CODEC =
+        RecordCodec.json(
+            "rollout position",
+            fields ->
+                new Position(
+                    fields.required("state", enumOf(Rollout.State.class), Position::state),
+                    fields.required("servers", listOf(TEXT), Position::servers)));
   }
 }

@@ -33,7 +33,7 @@ public interface JobHandler {
    * has thrown. By default, nothing is undone.
    */
   default Step stop(Problem reason) {
-    return new Step.Done(Bytes.utf8("cancelled"));
+    return new Step.Done(Bytes.utf8(Stage.CANCELED.name()));
   }
 
   /**

@@ -95,8 +95,8 @@ class RecordCodecTest {
   @Test
   void rejectsANewerFormatBeforeReadingItsFields() {
     assertEquals(
-        "The stored key ring has format 3, but this version reads format 2. It has not been changed."
-            + " Use a newer Stillpoint.",
+        "The stored key ring has format 3; this version of Stillpoint reads up to format 2:"
+            + " start the newer version that wrote it.",
         failure(JSON, json("{'format':3}")).getMessage());
   }
 

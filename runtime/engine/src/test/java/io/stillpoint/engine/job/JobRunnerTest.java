@@ -379,7 +379,7 @@ class JobRunnerTest {
     proceed.countDown();
     await("a/1 is done", () -> isDone("a/1"));
     requireEqual("COORD-5/cancelled", "a canceled job runs no further step", List.of(0), steps);
-    assertEquals("cancelled", job("a/1").result().utf8());
+    assertEquals("CANCELED", job("a/1").result().utf8());
   }
 
   /** Blocks a job at one step until the test releases it. */

@@ -43,8 +43,8 @@ public final class UnsupportedFormatException extends IllegalArgumentException {
                 + " read. It has not been changed. Export its tables with that build, and import them"
                 + " with this one.")
             .formatted(subject, found)
-        : ("%s has format %s, but this version reads format %s. It has not been changed."
-                + " Use a newer Stillpoint.")
+        : ("%s has format %s; this version of Stillpoint reads up to format %s: start the newer"
+                + " version that wrote it.")
             .formatted(subject, found, supported);
   }
 }

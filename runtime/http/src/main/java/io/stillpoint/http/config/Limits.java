@@ -7,8 +7,6 @@ import io.stillpoint.support.config.Setting;
 import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The endpoint's resource limits and timeouts. The declarations below describe each one. */
 public record Limits(
@@ -23,7 +21,6 @@ public record Limits(
     int writeTimeoutMillis,
     int replyTimeoutMillis,
     int stopTimeoutMillis) {
-  private static final Logger LOG = LoggerFactory.getLogger(Limits.class);
 
   /** Half of the launcher's shutdown deadline; the backends need the rest to close. */
   private static final int MAX_STOP_MILLIS = 10_000;
@@ -105,11 +102,11 @@ public record Limits(
 
   private static final Setting<Integer> STOP_TIMEOUT =
       SCHEMA
-          .declare("stopTimeoutMillis", integer(0, 60_000))
+          .declare("stopTimeoutMillis", integer(0, MAX_STOP_MILLIS))
           .defaultsTo(5_000)
           .describedAs(
-              "Milliseconds that requests in flight may take to finish at shutdown. Capped"
-                  + " at 10000, to leave time for closing the databases.");
+              "Milliseconds that requests in flight may take to finish at shutdown. The maximum"
+                  + " leaves time for closing the databases.");
 
   static Limits parse(SettingValues values) {
     return new Limits(
@@ -123,20 +120,7 @@ public record Limits(
         values.get(IDLE_TIMEOUT),
         values.get(WRITE_TIMEOUT),
         values.get(REPLY_TIMEOUT),
-        stopMillis(values.get(STOP_TIMEOUT)));
-  }
-
-  private static int stopMillis(int configured) {
-    if (configured > MAX_STOP_MILLIS) {
-      // Clamp instead of rejecting, because version 0.1 accepted larger values.
-      LOG.warn(
-          "etc/{}.cfg: stopTimeoutMillis is {}; using {} to leave time for closing the "
-              + "databases.",
-          Settings.PID,
-          configured,
-          MAX_STOP_MILLIS);
-    }
-    return Math.min(configured, MAX_STOP_MILLIS);
+        values.get(STOP_TIMEOUT));
   }
 
   /** Resolves 0 to the default: a quarter of the heap, up to 128 MB. */

@@ -38,13 +38,6 @@ class SettingsTest {
     assertEquals(7, settings.limits().maxQueuedRequests());
   }
 
-  /** A version 0.1 configuration may contain a larger value. */
-  @Test
-  void capsStopTimeout() throws Exception {
-    assertEquals(10_000, of(Map.of("stopTimeoutMillis", 30_000)).limits().stopTimeoutMillis());
-    assertEquals(9_000, of(Map.of("stopTimeoutMillis", 9_000)).limits().stopTimeoutMillis());
-  }
-
   @Test
   void reportsUnknownKeys() {
     assertEquals(
@@ -86,7 +79,7 @@ class SettingsTest {
     "idleTimeoutMillis,0,whole number",
     "writeTimeoutMillis,0,whole number",
     "replyTimeoutMillis,0,whole number",
-    "stopTimeoutMillis,60001,from 0 to 60000",
+    "stopTimeoutMillis,10001,from 0 to 10000",
     "host,127.0.0.1.example.com,IP address",
     "host,127.0.0.256,IP address",
     "host,'',IP address",

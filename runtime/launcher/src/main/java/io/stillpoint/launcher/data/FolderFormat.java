@@ -3,11 +3,13 @@ package io.stillpoint.launcher.data;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.support.config.DurableFiles;
+import io.stillpoint.support.schema.FormatRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Checks and records the format number of a data folder (RT-12). The number is in {@code
@@ -24,6 +26,9 @@ final class FolderFormat {
    * operator may restore one into a new folder, and its backend checks its format.
    */
   private static final String SERVER_FILES = "{server.id,*.identity,*-epoch}";
+
+  private static final String EXPORT_STEPS =
+      " For each table, run 'snapshot:export TABLE ITEMS' and 'table:describe TABLE --json > DEFINITION' there, and 'table:import TABLE ITEMS --definition DEFINITION' on a new data folder.";
 
   private final Path root;
   private final Path data;
@@ -71,26 +76,20 @@ final class FolderFormat {
   private int read() throws IOException, LaunchException {
     String text = new String(Files.readAllBytes(file), StandardCharsets.US_ASCII).strip();
     if (!text.matches("[0-9]{1,9}")) {
-      throw refusal(
-          "has no format number in data/format. It has not been changed. Restore that file, or copy it from another data folder of the same version.");
+      throw new LaunchException(
+          ExitStatus.STORAGE,
+          "the data folder "
+              + root
+              + " has no format number in data/format. It has not been changed. Restore that file, or copy it from another data folder of the same version.");
     }
     return Integer.parseInt(text);
   }
 
   private void requireCurrent(int format) throws LaunchException {
-    if (format < CURRENT) {
-      throw refusal(
-          "was written by an earlier build of Stillpoint (format %s), which this version cannot read. It has not been changed. Export its tables with that build, and import them with this one. For each table, run 'snapshot:export TABLE ITEMS' and 'table:describe TABLE --json > DEFINITION' there, and 'table:import TABLE ITEMS --definition DEFINITION' on a new data folder."
-              .formatted(format));
+    Optional<String> refusal = FormatRange.only(CURRENT).refusal("the data folder " + root, format);
+    if (refusal.isPresent()) {
+      throw new LaunchException(
+          ExitStatus.STORAGE, refusal.get() + (format < CURRENT ? EXPORT_STEPS : ""));
     }
-    if (format > CURRENT) {
-      throw refusal(
-          "was written by a newer version of Stillpoint (format %s; this version reads %s). It has not been changed. Start that version or a later one."
-              .formatted(format, CURRENT));
-    }
-  }
-
-  private LaunchException refusal(String finding) {
-    return new LaunchException(ExitStatus.STORAGE, "the data folder " + root + " " + finding);
   }
 }

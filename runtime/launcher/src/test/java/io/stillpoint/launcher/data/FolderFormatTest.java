@@ -33,7 +33,7 @@ class FolderFormatTest {
     "data/server.id, x, an earlier build of Stillpoint (format 0)",
     "data/main.identity, x, an earlier build of Stillpoint (format 0)",
     "data/local.db-epoch, x, an earlier build of Stillpoint (format 0)",
-    "data/format, 2, a newer version of Stillpoint (format 2;",
+    "data/format, 2, start the newer version",
     "data/format, '', has no format number",
     "data/format, one, has no format number"
   })

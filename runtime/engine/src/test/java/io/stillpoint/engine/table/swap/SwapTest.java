@@ -965,7 +965,7 @@ class SwapTest {
         """
     {"format":3,"id":"old","account":"%s","members":[{"name":"%s","table":"%s",\
         "source":"left","target":"right","phase":"PENDING","progress":""}],"state":"%s",\
-        "cutovers":0,"started":1,"changed":1,"problem":"","waitReason":""}""";
+        "cutovers":0,"started":1,"changed":1}""";
     TableId id = server.stored("left", "Music").id();
     Map.of("Music", "MOVING", "Ancient", "ENDED")
         .forEach(
