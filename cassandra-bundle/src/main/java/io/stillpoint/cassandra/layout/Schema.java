@@ -24,8 +24,8 @@ public final class Schema {
       "k blob, space bigint, key blob, entry blob, lock blob, intent blob, PRIMARY KEY (k, space, key)";
 
   /**
-   * Begins each blob, and ends each CQL table's comment. Unlike a row, a comment is created in one
-   * step with its table.
+   * Begins each blob, and appears in each CQL table's comment. Unlike a row, a comment is created
+   * in one step with its table.
    */
   static final byte FORMAT = 3;
 
@@ -67,7 +67,10 @@ public final class Schema {
     return !table.equals(QUEUES) && !table.equals(TOKENS);
   }
 
-  /** Returns whether a CQL table of entries has the columns that direct writes need. */
+  /**
+   * Returns whether a CQL table of entries has the columns that direct writes need. Only those that
+   * keep their tombstones are created with them.
+   */
   public static boolean takesDirectWrites(String table) {
     return keepsTombstones(table);
   }

@@ -122,7 +122,7 @@ final class RestoreAll {
       } else if (table.action() == Action.RESTORING) {
         JobSummary job = command.follow(table.job());
         if (job.finished() && job.stage() != Stage.COMPLETED) {
-          failures.add(name(table) + ": " + job.problem().orElse(""));
+          failures.add(name(table) + ": " + job.problem().orElse("The restore did not complete."));
         } else if (job.finished()) {
           job.problem().ifPresent(warnings::add);
         }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("snapshot:close")
 @Command(
-    header = "Closes a snapshot, canceling the export that reads it.",
+    header = "Closes a snapshot, canceling its export or backup.",
     footer = "  snapshot:close 3")
 public final class SnapshotClose extends ShellCommand {
   @Reference volatile Optional<Snapshots> snapshotService;

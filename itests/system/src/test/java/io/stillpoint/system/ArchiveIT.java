@@ -33,9 +33,8 @@ class ArchiveIT {
         }
       }
     }
-    assertTrue(
-        jars.removeAll(Set.of("backend-support.jar", "server-support.jar")),
-        "nested jars are found");
+    assertTrue(jars.remove("backend-support.jar"), "nested jars are found");
+    jars.remove("server-support.jar");
     jars.removeIf(jar -> jar.startsWith("stillpoint-"));
     Pattern.compile("`([\\w.*-]+)`")
         .matcher(Files.readString(NOTICES))

@@ -2,6 +2,7 @@ package io.stillpoint.system;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromN;
 import static software.amazon.awssdk.services.dynamodb.model.AttributeValue.fromS;
 
@@ -40,7 +41,8 @@ class BaselineIT {
   Stream<DynamicTest> servesEveryRelease() throws IOException {
     try (Stream<Path> files = Files.list(BASELINE)) {
       List<Path> releases = files.filter(Files::isDirectory).sorted().toList();
-      return DynamicTest.stream(releases.stream(), Path::toString, this::assertServes);
+      return DynamicTest.stream(
+          releases.stream(), Path::toString, release -> assertServes(release, 4));
     }
   }
 
@@ -58,11 +60,12 @@ class BaselineIT {
     int status = keep.start().waitFor();
     assertEquals(0, status, Files.readString(log));
 
-    assertServes(baseline);
+    // Song 4 lives so briefly here that it may have expired during the recording.
+    assertServes(baseline, 3);
   }
 
   /** The script {@code keep} describes the content. Nothing here depends on its age. */
-  private void assertServes(Path baseline) throws Exception {
+  private void assertServes(Path baseline, int songsAtStop) throws Exception {
     Path file = baseline.resolve("data.tar.gz");
     Path data = Files.createTempDirectory(folder, "");
     ProcessBuilder tar = new ProcessBuilder("tar", "--no-same-owner", "-xzf", file.toString());
@@ -90,6 +93,7 @@ class BaselineIT {
       List<Map<String, AttributeValue>> songs = songs(client, "Music");
       assertEquals(songs.subList(0, 2), songs(client, "Backup"));
       assertEquals(songs, songs(client, "Archive").subList(0, 3));
+      assertTrue(songs(client, "Archive").size() >= songsAtStop, "the archive has every song");
       assertKeepsSignedRecords(server, client);
     }
   }

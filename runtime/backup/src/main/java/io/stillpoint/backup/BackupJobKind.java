@@ -38,13 +38,13 @@ record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handl
 
   @Override
   public boolean retries(Throwable failure, int attempts) {
-    boolean mayPass =
+    boolean temporary =
         failure instanceof TransientException
             || failure instanceof OutcomeUnknownException
             || failure instanceof StaleRevisionException
             || (failure instanceof ServiceException service && service.type().status() >= 500)
             || (failure instanceof BackupException backup && backup.isRetryable());
-    return mayPass && attempts < MAX_ATTEMPTS;
+    return temporary && attempts < MAX_ATTEMPTS;
   }
 
   @Override

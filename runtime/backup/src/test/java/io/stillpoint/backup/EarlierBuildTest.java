@@ -107,7 +107,7 @@ class EarlierBuildTest {
   void savesNoState() {
     server.saver.run();
 
-    assertContains(REFUSAL, String.valueOf(server.saver.problem()));
+    assertContains(REFUSAL, server.saver.problem().orElseThrow());
   }
 
   @Test
@@ -117,7 +117,7 @@ class EarlierBuildTest {
 
     await(
         "the job reports the refusal",
-        () -> server.jobs.await(id, running -> false).toString().contains(REFUSAL));
+        () -> server.jobs.await(id, running -> false).problem().orElse("").contains(REFUSAL));
   }
 
   @Test
@@ -127,7 +127,9 @@ class EarlierBuildTest {
 
     server.engine.clock.advanceUntil(
         "the archiver reports the refusal",
-        () -> server.service.continuous().status().toString().contains(REFUSAL));
+        () ->
+            server.service.continuous().status().stream()
+                .anyMatch(each -> each.problem().orElse("").contains(REFUSAL)));
   }
 
   private static void assertRefused(Executable command) {

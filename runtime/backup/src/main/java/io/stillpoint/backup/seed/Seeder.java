@@ -151,7 +151,7 @@ public final class Seeder implements Seeds {
                 ACCOUNT, table.name(), table.items().get(), table.definition(), null, null));
     JobSummary job = jobs.await(id, running -> true);
     if (job.stage() != JobState.Stage.COMPLETED) {
-      throw new AdminException(job.problem().orElse(""));
+      throw new AdminException(job.problem().orElse("The import did not complete."));
     }
     long items = job.progress().done();
     return String.format(

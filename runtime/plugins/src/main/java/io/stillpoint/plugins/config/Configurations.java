@@ -6,7 +6,6 @@ import static io.stillpoint.server.config.ConfigurationFile.URI_PROPERTY;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.server.config.ConfigurationFile;
-import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
 import java.net.URI;
@@ -77,9 +76,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
     return add(file);
   }
 
-  /**
-   * Starts a {@linkplain ConfigurationTracker#TRIAL_FILTER trial}, which the caller must delete.
-   */
+  /** Starts a {@linkplain ConfigurationStatus#TRIAL_FILTER trial}, which the caller must delete. */
   Configuration startTrial(ConfigurationFile file, boolean validateOnly) throws IOException {
     Configuration trial =
         admin.getFactoryConfiguration(file.pid(), ".trial." + System.nanoTime(), ANY_BUNDLE);
@@ -100,7 +97,7 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
     }
   }
 
-  /** Returns the {@link ConfigurationTracker} of a configuration, if it reports a problem. */
+  /** Returns the {@link ConfigurationStatus} of a configuration, if it reports a problem. */
   Optional<ServiceReference<Object>> status(String pid) {
     return services(Object.class, "(" + ConfigurationStatus.PID + "=*)").stream()
         .filter(status -> pid.equals(status.getProperty(ConfigurationStatus.PID)))
