@@ -111,8 +111,7 @@ public record Settings(
         values.get(InstanceKeys.INSTANCE),
         address,
         values.get(PERMITS),
-        SlotsSetting.requireWithinPool(
-            values.get(SLOTS), "the uri's maxPoolSize", address.poolSize()),
+        SlotsSetting.read(values, SLOTS, "the uri's maxPoolSize", address.poolSize()),
         values.get(MAX_BATCH_MEGABYTES),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY));

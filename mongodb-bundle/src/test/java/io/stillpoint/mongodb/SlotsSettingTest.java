@@ -38,4 +38,11 @@ class SlotsSettingTest {
     assertThrows(IllegalArgumentException.class, () -> parse("?maxPoolSize=10", 6));
     assertThrows(IllegalArgumentException.class, () -> parse("", 51));
   }
+
+  @Test
+  void lowersDefaultToFitSmallPool() {
+    Map<String, ?> file =
+        Map.of("instance", "m", "uri", "mongodb://db/?maxPoolSize=5", "database", "d");
+    assertEquals(2, Settings.parse(Settings.SCHEMA.read(file)).slots());
+  }
 }

@@ -40,18 +40,24 @@ public final class SlotsSetting {
     return requireWithinPool(values.find(slots).orElse(maximum(poolSize)), pool.key(), poolSize);
   }
 
+  /**
+   * Reads a key with a fixed default, which a small pool lowers.
+   *
+   * @param poolKey the name under which the operator sets the pool's size
+   * @throws IllegalArgumentException if the pool is too small for the configured slots
+   */
+  public static int read(
+      SettingValues values, Setting<Integer> slots, String poolKey, int poolSize) {
+    return requireWithinPool(
+        values.find(slots).orElse(Math.min(DEFAULT, maximum(poolSize))), poolKey, poolSize);
+  }
+
   /** Returns the most slots that a pool of connections allows. */
   public static int maximum(int poolSize) {
     return Math.max(1, poolSize / 2);
   }
 
-  /**
-   * Returns {@code slots} if the pool allows that many.
-   *
-   * @param poolKey the name under which the operator sets the pool's size
-   * @throws IllegalArgumentException otherwise, naming both remedies
-   */
-  public static int requireWithinPool(int slots, String poolKey, int poolSize) {
+  private static int requireWithinPool(int slots, String poolKey, int poolSize) {
     if (slots > maximum(poolSize)) {
       throw new IllegalArgumentException(
           "slots=%s: use at most %s with %s=%s, or raise %3$s. Long operations may take only half of the connections"
