@@ -5,6 +5,7 @@ import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.tck.matrix.RowEvaluator.Verdict;
 import io.stillpoint.tck.process.WorkerProcess;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -85,7 +86,7 @@ public final class ContractRun {
               .toList();
       if (rows.isEmpty()) {
         return Result.failed(
-            "No scenario title matches '%s'. Check --rows, and name an instance of each backend other than SQLite."
+            "No scenario title matches '%s'. Titles have the form COORD-1/cas/SQLite. Check --rows, and name an instance of each backend other than SQLite."
                 .formatted(wanted));
       }
       List<Store> stores = rows.stream().map(Row::store).distinct().toList();
@@ -170,6 +171,10 @@ public final class ContractRun {
           Files.delete(file);
         }
       }
+      // If the run could not begin, the corrected command can use the same folder.
+      Files.delete(work.getParent());
+    } catch (DirectoryNotEmptyException e) {
+      // It has the report.
     } catch (IOException e) {
       System.out.println("Cannot remove all scratch data: " + e.getMessage());
     }

@@ -1,6 +1,7 @@
 package io.stillpoint.tck.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.postgres.TestServer;
@@ -102,7 +103,8 @@ class ContractRunTest {
     Result refused = run("guest", "COORD-3/race/PostgreSQL");
     assertEquals(1, refused.status());
     assertTrue(refused.last().startsWith("Cannot create scratch databases: "), refused::last);
-    Result none = run("guest", "no such row");
+    Result none = run("mistaken", "no such row");
+    assertFalse(Files.exists(folder.resolve("mistaken")));
     assertEquals(1, none.status());
     assertTrue(none.last().startsWith("No scenario title matches"), none::last);
   }

@@ -230,7 +230,7 @@ public final class JobBudget {
         List<String> ahead = new ArrayList<>(holders(wanted));
         waitersAhead(wanted).forEach(waiter -> ahead.add(waiter + " (waiting)"));
         throw new LimitExceededException(
-            "Instance '%s' has no free slot. Its slots are taken by: %s. Wait for one to finish, or cancel one (see job:list)."
+            "Instance '%s' has no free slot. Its slots are taken by: %s. Wait for one to finish, or cancel one (see job:list and snapshot:list)."
                 .formatted(wanted, String.join(", ", ahead)));
       }
     }

@@ -28,7 +28,7 @@ final class FolderFormat {
   private static final String SERVER_FILES = "{server.id,*.identity,*-epoch}";
 
   private static final String EXPORT_STEPS =
-      " For each table, run 'snapshot:export TABLE ITEMS' and 'table:describe TABLE --json > DEFINITION' there, and 'table:import TABLE ITEMS --definition DEFINITION' on a new data folder.";
+      " Start the earlier build on this folder, and for each table run 'snapshot:export TABLE ITEMS' and 'table:describe TABLE --json > DEFINITION'. Then start this version with --data NEW_FOLDER, and run 'table:import TABLE ITEMS --definition DEFINITION'. CHANGELOG.md has the details.";
 
   private final Path root;
   private final Path data;
