@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
@@ -44,7 +45,9 @@ record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handl
             || failure instanceof StaleRevisionException
             || (failure instanceof ServiceException service && service.type().status() >= 500)
             || (failure instanceof BackupException backup && backup.isRetryable());
-    return temporary && attempts < MAX_ATTEMPTS;
+    // Waiting does not change the format of a store.
+    boolean unreadable = failure.getCause() instanceof UnreadableRecordException;
+    return temporary && !unreadable && attempts < MAX_ATTEMPTS;
   }
 
   @Override

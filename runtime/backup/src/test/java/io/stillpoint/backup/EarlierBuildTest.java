@@ -3,7 +3,6 @@ package io.stillpoint.backup;
 import static io.stillpoint.backup.BackupServer.TABLE;
 import static io.stillpoint.backup.BackupServer.assertContains;
 import static io.stillpoint.engine.table.lifecycle.TestEngine.ACCOUNT;
-import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -115,9 +114,7 @@ class EarlierBuildTest {
     server.createTable("Other", 1, 1);
     String id = server.backups.create(ACCOUNT, "Other", "test", 0);
 
-    await(
-        "the job reports the refusal",
-        () -> server.jobs.await(id, running -> false).problem().orElse("").contains(REFUSAL));
+    assertContains(REFUSAL, server.expect(id, "FAILED").problem().orElseThrow());
   }
 
   @Test

@@ -351,7 +351,8 @@ final class ClaimedJob implements Runnable {
     Outcome outcome = progress.outcome();
     if (outcome != null) {
       runner.store().remember(claim.job(), progress);
-      handler.onEnded(outcome);
+      // The history already had the outcome of a withdrawn job.
+      handler.onEnded(runner.store().findEnded(id()).flatMap(JobReport::outcome).orElse(outcome));
     }
     try (Lease<CoordinationStore> store = runner.leaseStore()) {
       if (!store

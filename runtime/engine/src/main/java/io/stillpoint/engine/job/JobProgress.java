@@ -160,12 +160,15 @@ record JobProgress(
     return new JobProgress(next, raised, Problem.NONE, effort, stopReason, outcome);
   }
 
-  /** Makes the job remove its partial work, for which it gets a new count of attempts. */
+  /**
+   * Makes the job remove its partial work, for which it gets a new count of attempts. The first
+   * reason stands.
+   */
   JobProgress stopped(Problem reason) {
-    JobProgress next = new JobProgress(checkpoint, counts, problem, effort, reason, outcome);
-    return stopReason == null
-        ? next.advanced(checkpoint, /* attempts= */ 0, /* furthest= */ 0)
-        : next;
+    return stopReason != null
+        ? this
+        : new JobProgress(checkpoint, counts, problem, effort, reason, outcome)
+            .advanced(checkpoint, /* attempts= */ 0, /* furthest= */ 0);
   }
 
   JobProgress ended(Outcome end) {

@@ -178,6 +178,21 @@ class JobLifecycleTest {
   }
 
   @Test
+  void keepsFailureOfJobThatIsCanceledWhileItStops() {
+    AtomicInteger steps = new AtomicInteger();
+    run(
+        LEASE,
+        attempt -> new Step.Stop(DAMAGED),
+        reason -> {
+          store.cancel(ID);
+          return steps.incrementAndGet() == 1
+              ? new Step.More(Bytes.EMPTY)
+              : Step.Ended.stopped(reason);
+        });
+    assertEquals(Stage.FAILED, awaitEnd().state());
+  }
+
+  @Test
   void keepsReasonOfWithdrawnJob() {
     run(
         attempt -> {
