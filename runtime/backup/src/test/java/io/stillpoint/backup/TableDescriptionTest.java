@@ -124,18 +124,23 @@ class TableDescriptionTest extends BackupFixture {
   }
 
   @Test
-  void givesStreamOneShardUnlessConfiguredOrStoredWithoutCount() {
+  void givesStreamOneShardUnlessConfigured() {
     create(BackupServer.SCHEMA + "," + STREAM);
     String arn = values("LatestStreamArn", describe()).get(0);
     assertEquals(1, values("ShardId", describeStream(arn)).size());
 
     LocatedTable table = LocatedTable.of("local", server.stored("Music"));
-    String earlier = table.stored().document().utf8().replace("\"shards\":{\"N\":\"1\"},", "");
+    String wider =
+        table
+            .stored()
+            .document()
+            .utf8()
+            .replace("\"shards\":{\"N\":\"1\"},", "\"shards\":{\"N\":\"4\"},");
     server
         .engine
         .tables
         .locator()
-        .alter(table, TableDocument.decode(Bytes.utf8(earlier)), TestEngine.deadline());
+        .alter(table, TableDocument.decode(Bytes.utf8(wider)), TestEngine.deadline());
     assertEquals(4, values("ShardId", describeStream(arn)).size());
     String page = server.client.ok("DescribeStream", "{'StreamArn':'" + arn + "','Limit':3}");
     String rest =

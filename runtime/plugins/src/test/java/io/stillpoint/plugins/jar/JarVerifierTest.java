@@ -58,7 +58,7 @@ class JarVerifierTest {
         Bundle-SymbolicName: com.example
         Provide-Capability: stillpoint.backend
         Import-Package: org.osgi.framework,javax.xml.stream,javax.security.auth.x500,
-         io.stillpoint.plugins,io.stillpoint.support.config
+         io.stillpoint.plugins,io.stillpoint.support.config,io.stillpoint.server.config
         Bundle-ClassPath: .,lib/driver.jar
         %s
         """
