@@ -264,15 +264,7 @@ public final class Database {
    */
   public <T> T read(Query<T> query, Deadline deadline) {
     try {
-      if (path == null) {
-        return readLocked(query, deadline);
-      }
-      if (writeConnection.isChangingLargeSchema()) {
-        // Another connection would parse the whole schema after each change, and never catch up.
-        // The unused reader keeps the database from being closed meanwhile.
-        return readers.read(unused -> readOnWriter(query, deadline), deadline);
-      }
-      return readers.read(query, deadline);
+      return path == null ? readLocked(query, deadline) : readFile(query, deadline);
     } catch (ReaderPool.BusyException e) {
       throw new TransientException(withInstanceName(Failures.message(e)), e);
     } catch (SQLException e) {
@@ -297,6 +289,22 @@ public final class Database {
   /** Like {@link #submitRead}, for a read that may take long. */
   public <T> CompletionStage<T> submitRangeRead(Query<T> query, Deadline deadline) {
     return rangeThreads.submit(deadline, () -> read(query, deadline));
+  }
+
+  private <T> T readFile(Query<T> query, Deadline deadline)
+      throws SQLException, ReaderPool.BusyException {
+    if (!writeConnection.isChangingLargeSchema()) {
+      try {
+        return readers.read(query, deadline);
+      } catch (SQLException e) {
+        if (!SqliteErrors.isSchemaChange(e)) {
+          throw e;
+        }
+      }
+    }
+    // A reader parses the whole schema after each change, and may never catch up.
+    // The unused reader keeps the database from being closed meanwhile.
+    return readers.read(unused -> readOnWriter(query, deadline), deadline);
   }
 
   private <T> T readOnWriter(Query<T> query, Deadline deadline) throws SQLException {

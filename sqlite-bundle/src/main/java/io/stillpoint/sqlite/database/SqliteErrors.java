@@ -29,6 +29,14 @@ public final class SqliteErrors {
     return code(e) == code.code;
   }
 
+  /**
+   * Returns whether SQLite gave up on a statement because the schema changed each time it prepared
+   * it.
+   */
+  static boolean isSchemaChange(SQLException e) {
+    return is(e, SQLiteErrorCode.SQLITE_SCHEMA);
+  }
+
   /** Returns whether an abort or a deadline interrupted the statement. */
   public static boolean isInterrupt(SQLException e) {
     return is(e, SQLiteErrorCode.SQLITE_INTERRUPT);
