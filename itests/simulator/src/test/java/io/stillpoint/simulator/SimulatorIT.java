@@ -77,8 +77,17 @@ class SimulatorIT {
   @Test
   void passesFixedSeeds() throws Exception {
     String report = assertPasses(FIXED_SEEDS, "--report");
+    // Few seeds start a migration, so chance decides whether any of them aborts it.
+    String aborts =
+        assertPasses(
+            "1-8",
+            "--steps=MIGRATE:1,MIGRATION_ABORT:1,MIGRATE:2,WAIT:1,MIGRATION_ABORT:2",
+            "--report");
     for (Action command : Action.of(Action.Actor.OPERATOR)) {
-      assertFalse(report.contains("| " + command + " | 0 |"), command + " has never succeeded");
+      String never = "| " + command + " | 0 |";
+      assertFalse(
+          (command == Action.MIGRATION_ABORT ? aborts : report).contains(never),
+          command + " has never succeeded");
     }
   }
 
