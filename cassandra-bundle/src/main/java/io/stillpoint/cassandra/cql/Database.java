@@ -67,7 +67,7 @@ public final class Database implements AutoCloseable {
   private final LongAdder transactions = new LongAdder();
   private volatile boolean aborted;
   private final Retry retry =
-      Retry.on(TransientException.class, CqlErrors::isRetryable)
+      Retry.on(TransientException.class, failure -> !aborted && CqlErrors.isRetryable(failure))
           .withBackoff(BACKOFF)
           .beforeRetry(this::requireNotStopped);
 

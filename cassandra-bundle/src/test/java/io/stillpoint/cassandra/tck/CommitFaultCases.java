@@ -33,8 +33,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -274,6 +276,23 @@ abstract class CommitFaultCases extends ContractTest {
     assertEquals(
         text("v2"), storage().describe(table.id(), defaultDeadline()).orElseThrow().document());
     assertInstanceOf(CommitOutcome.Stale.class, commit(table.at(), changes("new")));
+  }
+
+  @Test
+  void abortedCallDoesNotRetryUntilItsDeadline() {
+    CompletableFuture<Held> fence = network.hold("raise");
+    Deadline distant = Deadline.after(Duration.ofHours(1));
+    CompletableFuture<StoredTable> alter =
+        CompletableFuture.supplyAsync(
+            () ->
+                writer
+                    .storage()
+                    .alter(table.id(), table.revision(), text("v2"), table.spaces(), distant),
+            threads);
+    fence.join();
+    writer.storage().abort();
+
+    assertThrows(ExecutionException.class, () -> alter.get(30, TimeUnit.SECONDS));
   }
 
   @Test
