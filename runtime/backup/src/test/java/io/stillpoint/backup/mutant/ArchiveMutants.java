@@ -57,7 +57,8 @@ final class ArchiveMutants {
                 "reuses sequence numbers after a rollback",
                 "io.stillpoint.backup.StreamResumeTest#neverReusesNumbersOrSkipsWritesAfterRollback",
                 "DDB-6/reused")
-            .edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE"),
+            .edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE")
+            .edit("changelog/stream/Shard.java", "record.time() / MICROS_PER_TICK", "0"),
         Mutant.ofEngine(
                 "restores superseded versions",
                 ARCHIVE + "keepsRecoveryPeriodAndDeletesOlderFiles",
