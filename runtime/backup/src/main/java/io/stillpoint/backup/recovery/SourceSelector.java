@@ -9,6 +9,7 @@ import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
@@ -153,14 +154,15 @@ final class SourceSelector {
   }
 
   private Optional<String> describeDamage(TableName name) {
-    return listing.damaged().stream()
-        .filter(damaged -> TableName.ofFolder(damaged.folder()).equals(name))
-        .map(
-            damaged ->
-                damaged.problem().getMessage()
-                    + " To use other data, choose it with --use, or remove "
-                    + damaged.folder())
-        .reduce((a, b) -> a + " " + b);
+    return Problem.join(
+        listing.damaged().stream()
+            .filter(damaged -> TableName.ofFolder(damaged.folder()).equals(name))
+            .map(
+                damaged ->
+                    damaged.problem().getMessage()
+                        + " To use other data, choose it with --use, or remove "
+                        + damaged.folder())
+            .toList());
   }
 
   /**

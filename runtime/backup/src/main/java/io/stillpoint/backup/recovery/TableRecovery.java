@@ -14,6 +14,7 @@ import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -274,7 +275,7 @@ final class TableRecovery {
         settings,
         pausedTtl,
         jobId,
-        notes.stream().reduce((a, b) -> a + " " + b));
+        Problem.join(notes));
   }
 
   private static SourceKind kindOf(@Nullable RestoreSource source) {

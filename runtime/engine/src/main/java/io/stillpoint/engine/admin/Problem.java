@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
 import io.stillpoint.protocol.error.ClientMessages;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -51,7 +52,12 @@ public record Problem(Code code, String clientText, String operatorText) {
 
   /** Joins the descriptions of two problems, either of which may be absent. */
   public static Optional<String> join(Optional<String> first, Optional<String> second) {
-    return Stream.concat(first.stream(), second.stream()).reduce((a, b) -> a + " " + b);
+    return join(Stream.concat(first.stream(), second.stream()).toList());
+  }
+
+  /** Joins the descriptions of any number of problems; empty if there are none. */
+  public static Optional<String> join(List<String> descriptions) {
+    return descriptions.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", descriptions));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.EntryKey;
 import io.stillpoint.api.storage.Page;
 import io.stillpoint.api.storage.SpaceSize;
 import io.stillpoint.api.storage.Spaces;
+import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.SwapPhase;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.catalog.LocatedTable;
@@ -328,8 +329,7 @@ final class TableMover {
               .filter(swap -> swap.currentMember().phase() == SwapPhase.CUTTING_OVER)
               .toList();
       table.waitReason =
-          new SwapPreconditions(table.context)
-              .checkColocation(table.record, ready).stream().reduce((a, b) -> a + " " + b);
+          Problem.join(new SwapPreconditions(table.context).checkColocation(table.record, ready));
     }
     boolean proceed = table.waitReason.isEmpty() && requireNonNull(cutover).run(table, until);
     owned = table.target;
