@@ -77,7 +77,9 @@ final class SwappedTable {
     registration = context.registration(record, member).orElse(null);
     String instance = registration == null ? member.source() : registration.instance();
     goal = SwapTransitions.goal(record, member, instance);
-    targetInstance = member.peerOf(instance);
+    // After table:recover, the old copy of a deleted table can be on either instance.
+    targetInstance =
+        registration == null && hasDisposableCopy(instance) ? instance : member.peerOf(instance);
     source = registration == null ? null : describe(instance);
     try {
       target = describe(targetInstance);
@@ -145,7 +147,7 @@ final class SwappedTable {
       return Target.DROPPING;
     }
     return switch (sourceState) {
-      case UNREGISTERED -> isDisposable() ? Target.UNUSABLE : Target.PROTECTED;
+      case UNREGISTERED -> isDisposable(target) ? Target.UNUSABLE : Target.PROTECTED;
       case MISSING ->
           target.isActive()
                   && target.cutoverNumber() > Objects.requireNonNull(registration).cutoverNumber()
@@ -156,11 +158,21 @@ final class SwappedTable {
     };
   }
 
-  /** Returns whether the target may be deleted although no other copy is known to exist. */
-  private boolean isDisposable() {
-    return isInSwap(target(), record)
-        && !target().isActive()
-        && (!target().isComplete() || record.state() == State.FINISHING);
+  /** Returns whether a copy may be deleted although no other copy is known to exist. */
+  private boolean isDisposable(LocatedTable copy) {
+    return isInSwap(copy, record)
+        && !copy.isActive()
+        && (!copy.isComplete() || record.state() == State.FINISHING);
+  }
+
+  private boolean hasDisposableCopy(String instance) {
+    try {
+      LocatedTable copy = describe(instance);
+      return copy != null && copy.isLive() && isDisposable(copy);
+    } catch (StorageException | ServiceException e) {
+      // The instance may be gone for good. If it returns, table:recover lists its copy.
+      return false;
+    }
   }
 
   /** Classifies a target that the source supersedes, by whether a move can continue with it. */
