@@ -55,7 +55,8 @@ enum SimulatorMutant {
 
   /** A stream reuses sequence numbers after a rollback, so a consumer skips new writes. */
   REUSED_SEQUENCE_NUMBERS(
-      new Mutant.Edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE")),
+      new Mutant.Edit("changelog/SequencerPass.java", "Chunk.newNonce()", "Chunk.NO_NONCE"),
+      new Mutant.Edit("changelog/stream/Shard.java", "record.time() / MICROS_PER_TICK", "0")),
 
   /** A read-only source's stream gives empty pages, and a migration finishes on their word. */
   SILENT_STREAM(
