@@ -5,8 +5,8 @@ import java.util.List;
 
 /** Mutants that make a server accept a deployment record that does not descend from its own. */
 final class DeploymentMutants {
-  private static final String REVISION = "deployment/Revision.java";
-  private static final String TEST = "io.stillpoint.engine.deployment.DeploymentRecordTest#";
+  private static final String REVISION = "rollouts/Revision.java";
+  private static final String TEST = "io.stillpoint.engine.rollouts.DeploymentRecordTest#";
 
   private DeploymentMutants() {}
 

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment;
+package io.stillpoint.engine.rollouts;
 
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment;
+package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.codec.UnreadableRecordException;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment;
+package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment;
+package io.stillpoint.engine.rollouts;
 
 import java.util.List;
 import java.util.UUID;

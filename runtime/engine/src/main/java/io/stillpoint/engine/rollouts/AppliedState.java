@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment;
+package io.stillpoint.engine.rollouts;
 
 import io.stillpoint.engine.admin.Declaration;
 import java.util.HashMap;
