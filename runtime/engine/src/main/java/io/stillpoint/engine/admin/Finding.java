@@ -1,0 +1,49 @@
+package io.stillpoint.engine.admin;
+
+import java.util.List;
+
+/**
+ * Something that a restore, a clone or a loss has left for an operator to settle. No component is
+ * null.
+ *
+ * @param subject unique within a plan, such as {@code instance/main} or {@code table/Orders}
+ * @param problem what was observed, for people
+ * @param remedies alternatives, of which at most one is routine. Empty if the remedy lies outside
+ *     the server, as {@code problem} then explains
+ */
+public record Finding(String subject, String problem, List<Remedy> remedies) {
+  /** The parts of a plan, in the order in which they are applied. */
+  public enum Area {
+    INSTANCES,
+    DECLARATIONS,
+    KEYS,
+    TABLES,
+    TRIGGERS,
+    BACKUP_STORE
+  }
+
+  /** What an operator must say before a remedy is applied. */
+  public enum Consent {
+    /** Discards nothing and needs no judgment, so confirming the plan is enough. */
+    ROUTINE,
+    /** Discards nothing, but only the operator knows whether it is right. It must be chosen. */
+    CHOICE,
+    /** Gives up acknowledged writes. It must be chosen, with {@code --discard-writes}. */
+    DISCARDS_WRITES
+  }
+
+  /**
+   * One way to settle a finding.
+   *
+   * @param name the word that chooses it, such as {@code detach}
+   * @param effect what it does, for people. It is part of what the operator confirms, so it must
+   *     not contain ages or counters that change by themselves
+   * @param action blocks, and fails as {@link FindingSource#findings} does. It must refuse if the
+   *     state that it was planned for has changed, and be safe to interrupt
+   */
+  public record Remedy(String name, String effect, Consent consent, Runnable action) {}
+
+  public Finding {
+    remedies = List.copyOf(remedies);
+  }
+}
