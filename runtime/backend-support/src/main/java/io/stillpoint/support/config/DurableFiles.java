@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Set;
 
 /** Writes the small files in which a server remembers facts about its databases. */
 public final class DurableFiles {
@@ -22,15 +24,16 @@ public final class DurableFiles {
    * Creates or replaces a file atomically and durably, and creates its folder if necessary. Only
    * one thread at a time may write a given file.
    */
-  public static void replace(Path file, byte[] content) throws IOException {
+  public static void replace(Path file, byte[] content, FileAttribute<?>... attributes)
+      throws IOException {
     Path folder = file.toAbsolutePath().getParent();
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.createDirectories(folder);
     // A leftover file may belong to another user.
     Files.deleteIfExists(temporary);
     try (FileChannel channel =
-        FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-
+        FileChannel.open(
+            temporary, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), attributes)) {
       ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
