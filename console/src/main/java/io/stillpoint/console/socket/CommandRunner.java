@@ -42,7 +42,7 @@ final class CommandRunner implements AutoCloseable {
     this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
     session = processor.createSession(InputStream.nullInputStream(), this.out, this.err);
     // By default Gogo searches all scopes, so 'stop' could mean server:stop or backend:stop.
-    session.put(SCOPE, "help:top");
+    session.put(SCOPE, "help:recover:top");
     // Otherwise Gogo would expand a table pattern such as cart-* to the names of files.
     session.currentDir(null);
   }

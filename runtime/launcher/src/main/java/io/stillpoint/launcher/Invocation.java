@@ -41,6 +41,8 @@ record Invocation(
     String command) {
   static final String DEFAULT_DATA = "stillpoint-data";
 
+  private static final List<String> UNSCOPED_COMMANDS = List.of("recover", "top");
+
   enum Verb {
     START,
     STOP,
@@ -74,7 +76,7 @@ record Invocation(
     List<String> words = exec ? rest.subList(1, rest.size()) : rest;
     if (words.isEmpty()
         || words.get(0).startsWith("-")
-        || !(exec || words.get(0).contains(":") || words.get(0).equals("top"))) {
+        || !(exec || words.get(0).contains(":") || UNSCOPED_COMMANDS.contains(words.get(0)))) {
       return LauncherOptions.parse(args);
     }
     return new Invocation(

@@ -4,6 +4,8 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,10 +114,14 @@ public final class Container {
   }
 
   private Object[] arguments(ComponentDescription component, Executable target) {
-    return Stream.of(target.getParameterTypes()).map(type -> argument(component, type)).toArray();
+    return Stream.of(target.getParameters()).map(each -> argument(component, each)).toArray();
   }
 
-  private Object argument(ComponentDescription component, Class<?> type) {
+  private Object argument(ComponentDescription component, Parameter parameter) {
+    Class<?> type = parameter.getType();
+    if (type == List.class && parameter.getParameterizedType() instanceof ParameterizedType list) {
+      return all((Class<?>) list.getActualTypeArguments()[0]);
+    }
     if (type == BundleContext.class) {
       return proxy(BundleContext.class, this::answerForFramework);
     }

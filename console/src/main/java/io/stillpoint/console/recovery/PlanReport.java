@@ -1,0 +1,138 @@
+package io.stillpoint.console.recovery;
+
+import io.stillpoint.console.backend.Instances;
+import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.RecoveryPlan;
+import io.stillpoint.engine.admin.RecoveryPlan.Step;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/**
+ * A recovery plan as the shell and the web console show it.
+ *
+ * @param unexamined a sentence for each area or instance about which nothing is known
+ * @param code confirms the selected remedies; empty if there are none
+ * @param command applies the selected remedies; empty if there are none
+ */
+public record PlanReport(
+    List<Entry> findings, List<String> unexamined, String code, String command) {
+  /** A finding. */
+  public record Entry(String subject, String problem, List<Offer> remedies) {}
+
+  /**
+   * A remedy.
+   *
+   * @param selected whether confirming the plan applies it
+   * @param command applies the plan with this remedy selected
+   */
+  public record Offer(
+      String name, String effect, Consent consent, boolean selected, String command) {}
+
+  /** Describes a plan with an operator's choices, as in {@link RecoveryPlan#steps}. */
+  public static PlanReport of(
+      RecoveryPlan plan, Map<String, String> choices, List<BackendSummary> instances) {
+    List<Step> steps = plan.steps(choices);
+    List<Entry> entries = new ArrayList<>();
+    for (Finding finding : plan.findings()) {
+      List<Offer> offers = new ArrayList<>();
+      for (Remedy remedy : finding.remedies()) {
+        boolean selected =
+            steps.stream()
+                .anyMatch(
+                    step ->
+                        step.subject().equals(finding.subject()) && step.remedy().equals(remedy));
+        Map<String, String> extended = new TreeMap<>(choices);
+        extended.put(finding.subject(), remedy.name());
+        offers.add(
+            new Offer(
+                remedy.name(),
+                remedy.effect(),
+                remedy.consent(),
+                selected,
+                command(plan, extended)));
+      }
+      entries.add(new Entry(finding.subject(), finding.problem(), offers));
+    }
+    List<String> unexamined = unexamined(plan, instances);
+    return steps.isEmpty()
+        ? new PlanReport(entries, unexamined, "", "")
+        : new PlanReport(entries, unexamined, RecoveryPlan.code(steps), command(plan, choices));
+  }
+
+  private static List<String> unexamined(RecoveryPlan plan, List<BackendSummary> instances) {
+    Set<String> sentences = new LinkedHashSet<>();
+    for (RecoveryPlan.Section section : plan.sections()) {
+      String area = section.area().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      section
+          .failure()
+          .ifPresent(
+              cause -> sentences.add("The %s could not be examined: %s".formatted(area, cause)));
+    }
+    for (BackendSummary instance : instances) {
+      if (!Instances.isHealthy(instance)) {
+        sentences.add(
+            "The contents of '%1$s' could not be examined; see instance:diag %1$s."
+                .formatted(instance.instance()));
+      }
+    }
+    return List.copyOf(sentences);
+  }
+
+  private static String command(RecoveryPlan plan, Map<String, String> choices) {
+    List<Step> steps = plan.steps(choices);
+    StringJoiner words = new StringJoiner(" ").add("recover");
+    choices.forEach((subject, remedy) -> words.add("--choose").add(quote(subject + "=" + remedy)));
+    if (steps.stream().anyMatch(step -> step.remedy().consent() == Consent.DISCARDS_WRITES)) {
+      words.add("--discard-writes");
+    }
+    return words.add("--confirm").add(RecoveryPlan.code(steps)).toString();
+  }
+
+  /** A subject can come from a forged record, and the operator pastes it into a shell. */
+  private static String quote(String word) {
+    return word.matches("[\\w./=:@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** Returns whether everything was examined, and nothing was found. */
+  boolean leavesNothing() {
+    return findings.isEmpty() && unexamined.isEmpty();
+  }
+
+  String format() {
+    if (leavesNothing()) {
+      return "Nothing needs recovery.";
+    }
+    StringJoiner paragraphs = new StringJoiner("\n\n");
+    findings.forEach(finding -> paragraphs.add(format(finding)));
+    if (!unexamined.isEmpty()) {
+      paragraphs.add("The plan is incomplete.\n  " + String.join("\n  ", unexamined));
+    }
+    if (!command.isEmpty()) {
+      paragraphs.add("To apply what is planned, run:\n  " + command);
+    }
+    return paragraphs.toString();
+  }
+
+  private static String format(Entry finding) {
+    StringJoiner lines = new StringJoiner("\n").add(finding.subject() + ": " + finding.problem());
+    for (Offer offer : finding.remedies()) {
+      String name =
+          offer.name() + (offer.consent() == Consent.DISCARDS_WRITES ? ", discards writes" : "");
+      lines.add(
+          "  %s (%s): %s".formatted(offer.selected() ? "Planned" : "Choice", name, offer.effect()));
+      if (!offer.selected()) {
+        lines.add("    " + offer.command());
+      }
+    }
+    return lines.toString();
+  }
+}

@@ -1,0 +1,185 @@
+package io.stillpoint.console.recovery;
+
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.command.AuditLog;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.OutputFormat;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Area;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.engine.admin.RecoveryPlan;
+import io.stillpoint.engine.admin.RecoveryPlan.Step;
+import io.stillpoint.engine.admin.RecoveryPlanner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ServiceScope;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shows the recovery plan, and applies it on confirmation (OPS-21). */
+@Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
+@CommandName("recover")
+@Command(
+    header = "Shows or applies the plan for a restored, cloned or lost database.",
+    description =
+        "Examines instances, declarations, keys, tables, triggers and the backup store."
+            + " Changes nothing without --confirm or --yes. With either, applies the routine remedies"
+            + " and those that you choose, and exits with status 1 if anything remains.",
+    footer = {
+      "  recover",
+      "  recover --confirm 5f0c2a9e41d7b3688c1e07a4d92b6f13",
+      "  recover --choose table/Music=use-local --discard-writes --yes"
+    })
+public final class Recover extends ShellCommand {
+  /**
+   * These remedies sign records, which can name any secret or file. Besides, an outdated record may
+   * still accept the revoked credential of the remote operator who asks.
+   */
+  private static final Set<Area> LOCAL_AREAS = Set.of(Area.DECLARATIONS, Area.KEYS);
+
+  @Reference volatile Optional<RecoveryPlanner> plannerService;
+  @Reference Instances instances;
+
+  @Option(
+      names = "--choose",
+      paramLabel = "SUBJECT=REMEDY",
+      description = "Add a remedy to the plan. The remedy 'skip' leaves a subject as it is.")
+  Map<String, String> choices = new TreeMap<>();
+
+  @Option(
+      names = "--discard-writes",
+      description = "Allow chosen remedies that give up acknowledged writes.")
+  boolean discardWrites;
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "CODE",
+      description = "Apply the plan that was shown with this code, unless it has changed.")
+  @Nullable String code;
+
+  @Option(names = "--yes", description = "Apply the current plan without seeing it first.")
+  boolean yes;
+
+  @Mixin OutputFormat output;
+
+  /** Made once, so that the steps that were authorized are those that are applied. */
+  private @Nullable RecoveryPlan plan;
+
+  record Applied(String subject, String problem, String remedy, String effect) {}
+
+  record Outcome(List<Applied> applied, PlanReport remaining) {}
+
+  @Override
+  protected String execute() {
+    if (isReadOnly()) {
+      return renderPlan();
+    }
+    List<Step> steps = plan().steps(choices);
+    requireConsent(steps);
+    List<Applied> applied = new ArrayList<>();
+    for (Step step : steps) {
+      try {
+        applied.add(apply(step));
+      } catch (AdminException e) {
+        throw CommandException.failedWithOutput(
+            output.render(outcome(applied), Recover::format),
+            "Recovery stopped at " + step.subject() + ": " + e.getMessage());
+      }
+    }
+    Outcome outcome = outcome(applied);
+    String text = output.render(outcome, Recover::format);
+    if (!outcome.remaining().leavesNothing()) {
+      throw CommandException.failedWithOutput(text, "Recovery is not complete.");
+    }
+    return text;
+  }
+
+  private void requireConsent(List<Step> steps) {
+    // Without steps nothing is applied, so a confirmation that has succeeded can be repeated.
+    if (code != null && !steps.isEmpty() && !code.equals(RecoveryPlan.code(steps))) {
+      throw CommandException.failedWithOutput(
+          renderPlan(), "Nothing was applied, because the code is not that of the current plan.");
+    }
+    for (Step step : steps) {
+      if (step.remedy().consent() == Consent.DISCARDS_WRITES && !discardWrites) {
+        throw CommandException.failed(
+            "Nothing was applied: %s=%s may give up acknowledged writes. Add --discard-writes to allow that."
+                .formatted(step.subject(), step.remedy().name()));
+      }
+    }
+  }
+
+  /** Audits each step, because the command line does not name the routine ones. */
+  private Applied apply(Step step) {
+    Remedy remedy = step.remedy();
+    Finding finding =
+        plan().findings().stream()
+            .filter(each -> each.subject().equals(step.subject()))
+            .findFirst()
+            .orElseThrow();
+    return AuditLog.run(
+        invoker().actor(),
+        "recover",
+        step.subject() + "=" + remedy.name(),
+        () -> {
+          step.apply();
+          return new Applied(step.subject(), finding.problem(), remedy.name(), remedy.effect());
+        });
+  }
+
+  private Outcome outcome(List<Applied> applied) {
+    RecoveryPlan remaining = applied.isEmpty() ? plan() : require(plannerService).plan();
+    return new Outcome(applied, PlanReport.of(remaining, Map.of(), instances.list()));
+  }
+
+  private String renderPlan() {
+    return output.render(PlanReport.of(plan(), choices, instances.list()), PlanReport::format);
+  }
+
+  private RecoveryPlan plan() {
+    if (plan == null) {
+      plan = require(plannerService).plan();
+    }
+    return plan;
+  }
+
+  private static String format(Outcome outcome) {
+    StringJoiner paragraphs = new StringJoiner("\n\n");
+    for (Applied each : outcome.applied()) {
+      paragraphs.add(
+          "%s: %s\n  Applied (%s): %s"
+              .formatted(each.subject(), each.problem(), each.remedy(), each.effect()));
+    }
+    return paragraphs.add(outcome.remaining().format()).toString();
+  }
+
+  @Override
+  protected boolean isReadOnly() {
+    return code == null && !yes;
+  }
+
+  @Override
+  protected Set<Permission> requiredGrants() {
+    boolean needsShell =
+        !isReadOnly()
+            && invoker().isRemote()
+            && plan().steps(choices).stream().map(Step::area).anyMatch(LOCAL_AREAS::contains);
+    return needsShell ? Set.of(Permission.SERVER_SHELL) : Set.of();
+  }
+}

@@ -1,0 +1,137 @@
+package io.stillpoint.engine.admin;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.admin.Finding.Area;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.protocol.error.Throwables;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all features have found at one time. Immutable.
+ *
+ * @param sections in the order in which their remedies are applied
+ */
+public record RecoveryPlan(List<Section> sections) {
+  /** The choice that leaves a finding as it is, even if it has a routine remedy. */
+  public static final String SKIP = "skip";
+
+  private static final int CODE_BYTES = 16;
+
+  /**
+   * The answer of one {@link FindingSource}.
+   *
+   * @param failure why the source could not examine its area, or empty if it could
+   */
+  public record Section(Area area, List<Finding> findings, Optional<String> failure) {
+    public Section {
+      findings = List.copyOf(findings);
+    }
+
+    /** Asks a source. Blocks. */
+    public static Section examine(FindingSource source) {
+      try {
+        List<Finding> findings =
+            new ArrayList<>(AdminErrors.translate("health:check", source::findings));
+        findings.sort(Comparator.comparing(Finding::subject));
+        return new Section(source.area(), findings, Optional.empty());
+      } catch (AdminException | IllegalArgumentException | UncheckedIOException e) {
+        // A damaged record in one area must not hide the remedies of the others.
+        return new Section(source.area(), List.of(), Optional.of(Throwables.message(e)));
+      }
+    }
+  }
+
+  /** A remedy that is to be applied. */
+  public record Step(Area area, String subject, Remedy remedy) {
+    /**
+     * Applies the remedy. Blocks.
+     *
+     * @throws AdminException if it fails, or its subject has changed since the plan was made
+     */
+    public void apply() {
+      AdminErrors.translate(
+          "recover",
+          () -> {
+            remedy.action().run();
+            return null;
+          });
+    }
+  }
+
+  public RecoveryPlan {
+    sections = sections.stream().sorted(Comparator.comparing(Section::area)).toList();
+  }
+
+  /** Returns the findings of all areas that could be examined. */
+  public List<Finding> findings() {
+    return sections.stream().flatMap(section -> section.findings().stream()).toList();
+  }
+
+  /**
+   * Returns the chosen remedies, and the routine ones of all other findings. Apply them in order,
+   * and stop at a failure, because a later step may rely on an earlier one.
+   *
+   * @param choices for each subject, the name of a remedy or {@link #SKIP}
+   * @throws AdminException if the plan does not offer one of the choices
+   */
+  public List<Step> steps(Map<String, String> choices) {
+    for (String subject : choices.keySet()) {
+      if (findings().stream().noneMatch(finding -> finding.subject().equals(subject))) {
+        throw new AdminException(
+            "The plan has no finding about " + subject + ". Run recover to see the current plan.");
+      }
+    }
+    List<Step> steps = new ArrayList<>();
+    for (Section section : sections) {
+      for (Finding finding : section.findings()) {
+        select(finding, choices.get(finding.subject()))
+            .ifPresent(remedy -> steps.add(new Step(section.area(), finding.subject(), remedy)));
+      }
+    }
+    return steps;
+  }
+
+  private static Optional<Remedy> select(Finding finding, @Nullable String choice) {
+    if (choice == null) {
+      return finding.remedies().stream()
+          .filter(remedy -> remedy.consent() == Consent.ROUTINE)
+          .findFirst();
+    }
+    Optional<Remedy> chosen =
+        finding.remedies().stream().filter(remedy -> remedy.name().equals(choice)).findFirst();
+    if (chosen.isEmpty() && !choice.equals(SKIP)) {
+      throw new AdminException(
+          "The plan does not offer '%s' for %s. %s"
+              .formatted(choice, finding.subject(), finding.problem()));
+    }
+    return chosen;
+  }
+
+  /**
+   * Returns the code that confirms exactly these steps. It is long because an effect may quote a
+   * record that an intruder wrote, who must not be able to find a second record with the same code.
+   */
+  public static String code(List<Step> steps) {
+    String digests =
+        steps.stream()
+            .flatMap(
+                step ->
+                    Stream.of(
+                        step.subject(),
+                        step.remedy().name(),
+                        step.remedy().consent().name(),
+                        step.remedy().effect()))
+            .map(part -> Bytes.utf8(part).sha256().hex())
+            .collect(Collectors.joining());
+    return Bytes.utf8(digests).sha256().slice(0, CODE_BYTES).hex();
+  }
+}
