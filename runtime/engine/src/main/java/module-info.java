@@ -41,6 +41,10 @@ module io.stillpoint.engine {
       io.stillpoint.backup,
       io.stillpoint.migration,
       io.stillpoint.triggers;
+  exports io.stillpoint.engine.deployment to
+      io.stillpoint.backup,
+      io.stillpoint.migration,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.dynamodb to
       io.stillpoint.backup,
       io.stillpoint.triggers;

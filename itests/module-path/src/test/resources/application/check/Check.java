@@ -9,8 +9,21 @@ import io.stillpoint.engine.EngineService;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CatalogContents;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.HomeLocator;
+import io.stillpoint.engine.deployment.HomeName;
+import io.stillpoint.engine.deployment.InstanceContents;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.InstanceVerifier;
+import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerFolder;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -20,6 +33,7 @@ import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.RequestHandler;
 import io.stillpoint.engine.request.Response;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
+import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteInstance;
 import java.nio.file.Path;
@@ -68,13 +82,45 @@ public final class Check {
     backends.services().addStorage(instance.storage(), PROPERTIES);
     backends.services().addCoordination(instance.coordination(), PROPERTIES);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    NameRegistry registry = NameRegistry.on(backends, () -> settings.current().home());
-    TableDirectory tables = new TableDirectory(backends, registry);
-    JobMonitor jobs = new JobMonitor(registry);
-    ControlPlane control = new ControlPlane(backends, registry, tables, jobs);
-    TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
+    HomeName homeName = new HomeName(settings);
+    ServerFolder noFolder = ServerFolder.none();
+    InstanceIdentities identities = new InstanceIdentities(backends, homeName, noFolder);
+    HomeLocator homeLocator = new HomeLocator(backends, homeName, identities, noFolder);
+    Metadata metadata = new Metadata(backends, homeName, homeLocator);
+    ServerRegistry servers = new ServerRegistry(backends, metadata, noFolder);
+    NameRegistry registry = new NameRegistry(metadata, identities);
+    InstanceContents contents = new CatalogContents(metadata, registry);
+    Timelines timelines = new Timelines(backends, metadata, servers, contents, noFolder);
+    KnownTimelines knownTimelines = new KnownTimelines(backends, timelines);
+    InstanceVerifier verifier =
+        new InstanceVerifier(
+            backends, metadata, identities, homeLocator, timelines, contents, noFolder);
+    DefinitionCache definitions = new DefinitionCache();
+    PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
+    Inventory inventory = new Inventory(backends, metadata, registry, definitions);
+
+    TableDirectory tables = new TableDirectory(backends, metadata, registry);
+    JobMonitor jobs = new JobMonitor(backends, metadata);
+    ControlPlane control =
+        new ControlPlane(
+            backends,
+            metadata,
+            verifier,
+            servers,
+            timelines,
+            knownTimelines,
+            registry,
+            definitions,
+            placementRules,
+            inventory,
+            tables,
+            jobs);
+    TableOperations operations =
+        new TableOperations(
+            backends, metadata, registry, placementRules, tables, control, settings);
     EngineService engine =
         new EngineService(
+            metadata,
             Authenticator.NONE,
             backends,
             tables,

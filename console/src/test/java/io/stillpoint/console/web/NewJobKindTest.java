@@ -16,7 +16,12 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.HomeLocator;
+import io.stillpoint.engine.deployment.HomeName;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
@@ -120,8 +125,9 @@ class NewJobKindTest {
   private final Counting kind = new Counting();
   private final SkippingClock clock = new SkippingClock();
   private final BackendDirectory backends = new BackendDirectory(true, clock);
-  private final JobMonitor monitor = new JobMonitor(NameRegistry.on(backends, () -> "local"));
-  private final JobAdmin jobs = new JobAdmin(monitor);
+  private final Metadata metadata = metadataOn(backends);
+  private final JobMonitor monitor = new JobMonitor(backends, metadata);
+  private final JobAdmin jobs = new JobAdmin(backends, metadata, monitor);
   private final JobHealth health = new JobHealth(monitor);
   private final TestShell shell = new TestShell(jobs);
   private SqliteInstance database;
@@ -141,8 +147,7 @@ class NewJobKindTest {
     serving.await();
     backends.services().addStorage(database.storage(), SERVING);
     backends.services().addCoordination(database.coordination(), SERVING);
-    runner =
-        new JobRunner(monitor, kind, new Scheduler(clock, "counting", 1), Duration.ofSeconds(3));
+    runner = monitor.newRunner(kind, new Scheduler(clock, "counting", 1), Duration.ofSeconds(3));
     runner.submit("sheep", Bytes.utf8("Flock"));
     assertTrue(
         Wait.until(
@@ -248,5 +253,12 @@ class NewJobKindTest {
         .findAny()
         .orElseThrow()
         .value();
+  }
+
+  private static Metadata metadataOn(BackendDirectory backends) {
+    HomeName home = new HomeName(new SettingsSource(Map.of()));
+    ServerFolder folder = ServerFolder.none();
+    InstanceIdentities identities = new InstanceIdentities(backends, home, folder);
+    return new Metadata(backends, home, new HomeLocator(backends, home, identities, folder));
   }
 }

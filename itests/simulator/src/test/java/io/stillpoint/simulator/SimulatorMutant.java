@@ -49,7 +49,7 @@ enum SimulatorMutant {
   /** Two servers use different databases for one instance. */
   SERVED_CLONE(
       new Mutant.Edit(
-          "catalog/TimelineCheck.java",
+          "deployment/TimelineCheck.java",
           "return deferToOthers(contested);",
           "return isRegisteredAddress(reading.expected()) ? deferToOthers(contested) : Verdict.ADMITTED;")),
 

@@ -42,7 +42,7 @@ class ArchitectureTest {
   private static final List<String> ENGINE_LAYERS =
       List.of(
           "server",
-          "deployment",
+          "rollouts",
           "feature",
           "dynamodb",
           "table",
@@ -51,6 +51,7 @@ class ArchitectureTest {
           "job",
           "item",
           "catalog",
+          "deployment",
           "backend",
           "codec",
           "admin",
@@ -79,9 +80,9 @@ class ArchitectureTest {
           "item.write.ItemAction item.write.PutAction item.write.Precondition",
           // Jobs and their records.
           "job backend.JobBudget backend.Throttle",
-          "catalog.Metadata catalog.RecordSigner catalog.SensitiveRecord",
+          "deployment.Metadata deployment.RecordSigner deployment.SensitiveRecord",
           // The change log.
-          "changelog catalog.KnownTimelines");
+          "changelog deployment.KnownTimelines");
 
   private static JavaClasses main;
 

@@ -9,7 +9,7 @@ import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.feature.FeatureHost;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,9 +48,9 @@ public final class BackupCatalog {
   /** By row key. Decoding dominates a listing, which metrics and the console repeat often. */
   private final Map<String, Decoded> decoded = new ConcurrentHashMap<>();
 
+  private final BackupStores stores;
   private final Metadata metadata;
   private final BackupQueue jobs;
-  private final BackupStores stores;
 
   BackupCatalog(FeatureHost host, BackupStores stores) {
     metadata = host.metadata();

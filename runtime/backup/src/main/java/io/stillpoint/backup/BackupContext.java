@@ -4,7 +4,7 @@ import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.snapshot.SnapshotSource;

@@ -12,7 +12,7 @@ import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.deployment.Metadata;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  */
 final class BackupFolder {
   private final BackupContext context;
-  private final Metadata metadata;
   private final BackupJob job;
+  private final Metadata metadata;
   private final String folder;
 
   BackupFolder(BackupContext context, BackupJob job) {

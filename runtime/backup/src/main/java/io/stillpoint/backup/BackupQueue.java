@@ -4,7 +4,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobReport;
 import io.stillpoint.engine.job.JobStore;

@@ -18,10 +18,10 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.RecordSigner;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobMonitor;
@@ -111,8 +111,8 @@ public final class BackupService implements AutoCloseable {
   }
 
   private BackupService(BackupContext context, JobMonitor monitor, Duration lease) {
-    this.context = context;
     this.monitor = monitor;
+    this.context = context;
 
     storeCalls = new StoreCalls(context.host().clock());
     continuous = new ContinuousBackups(context.host(), context.stores(), monitor);
@@ -123,8 +123,7 @@ public final class BackupService implements AutoCloseable {
             id -> context.jobs().find(id).filter(job -> !job.report().hasEnded()).isPresent());
     context.signer().register(BackupQueue.NAME, context.jobs()::sensitiveParts);
     runner =
-        new JobRunner(
-            monitor,
+        monitor.newRunner(
             new BackupJobKind(this::resume),
             new Scheduler(context.host().clock(), "backup", THREADS),
             lease);

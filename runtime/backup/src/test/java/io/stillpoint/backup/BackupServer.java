@@ -90,12 +90,13 @@ final class BackupServer implements AutoCloseable {
     engine = TestEngine.on(backend);
     directory = new SnapshotDirectory(engine.backends);
     directory.addSnapshots(backend.snapshots(), TestEngine.properties("local"));
-    source = new SnapshotSource(engine.backends, engine.registry, directory);
+    source =
+        new SnapshotSource(engine.backends, engine.deployment.metadata, engine.registry, directory);
     snapshots = new SnapshotAdmin(engine.backends, source, directory, engine.jobs);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     BackupStores stores =
         BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);
-    keys = TestKeys.ring(engine.registry, folder.resolve("keys"));
+    keys = TestKeys.ring(engine.deployment, folder.resolve("keys"));
     signatures = new RecordSignatures(keys);
     context =
         new BackupContext(
@@ -118,9 +119,10 @@ final class BackupServer implements AutoCloseable {
         new DisasterRecoveryAdmin(
             service, operations, engine.operations, engine.host, new KeyRecovery(keys));
 
-    jobs = new JobAdmin(engine.jobs);
+    jobs = new JobAdmin(engine.backends, engine.deployment.metadata, engine.jobs);
     requests =
         new EngineService(
+            engine.deployment.metadata,
             Authenticator.NONE,
             engine.backends,
             engine.tables,

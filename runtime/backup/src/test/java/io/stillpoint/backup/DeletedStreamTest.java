@@ -11,7 +11,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.changelog.DeletedStreams;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
-import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableStatus;
 import java.time.Duration;
@@ -57,9 +56,7 @@ class DeletedStreamTest extends BackupFixture {
         values(
             "StreamArn",
             server.client.ok("ListStreams", "{'ExclusiveStartStreamArn':'" + first + "'}")));
-    assertEquals(
-        List.of(),
-        new Inventory(server.engine.backends, server.engine.registry).find(table -> true));
+    assertEquals(List.of(), server.engine.deployment.inventory.find(table -> true));
     assertContains(
         "ResourceNotFound",
         server.client.fails(

@@ -477,7 +477,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     recover(next, ALL);
     next.saver.run();
     KeyRing restarted =
-        TestKeys.supplied(next.engine.registry, folder.resolve("next/keys"), leaked);
+        TestKeys.supplied(next.engine.deployment, folder.resolve("next/keys"), leaked);
     assertEquals(
         Map.of("supplied-" + leaked, KeyRecovery.Outcome.REVOKED_HERE),
         new KeyRecovery(restarted).restore(Map.of(), Set.of(leaked), null, false));

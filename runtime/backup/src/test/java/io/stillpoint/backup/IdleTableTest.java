@@ -12,9 +12,9 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.backup.continuous.RecoveryWindow;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.Precondition;
 import io.stillpoint.engine.item.write.PutAction;
@@ -139,8 +139,9 @@ class IdleTableTest extends DeploymentsFixture {
           .addStorage(
               backend.around("abort", (arguments, call) -> null).storage(),
               TestEngine.properties("local"));
+      TestDeployment deployment = TestDeployment.on(backends, () -> "local");
       TableDirectory tables =
-          new TableDirectory(backends, NameRegistry.on(backends, () -> "local"));
+          new TableDirectory(backends, deployment.metadata, deployment.registry);
       tables.cache(LocatedTable.of("local", server.stored(TABLE)), clock.after(Duration.ofDays(1)));
       Executor workers = ForkJoinPool.commonPool();
       Stages.await(

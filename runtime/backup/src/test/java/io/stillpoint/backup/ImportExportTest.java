@@ -19,7 +19,7 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ExportRequest;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Request;

@@ -229,7 +229,7 @@ class LatestDataTest extends DeploymentsFixture {
           () ->
               server.engine.backends.instances().stream()
                   .anyMatch(instance -> instance.toString().contains("instance:accept")));
-      server.engine.registry.timelines().choose("far", TestEngine.deadline());
+      server.engine.deployment.timelines.choose("far", TestEngine.deadline());
       saveAndLose(server);
     }
 
@@ -364,7 +364,7 @@ class LatestDataTest extends DeploymentsFixture {
       server.engine.clock.advanceUntil(
           "'far' serves", () -> server.engine.backends.isServing("far"));
       work.accept(server);
-      server.engine.registry.timelines().review("far", TestEngine.deadline());
+      server.engine.deployment.timelines.review("far", TestEngine.deadline());
       lose(server);
     }
   }

@@ -154,7 +154,14 @@ class TableDescriptionTest extends BackupFixture {
     SettingsSource settings = new SettingsSource(EngineSettings.of(Map.of("streamShards", "10")));
     String request =
         "{'TableName':'Wide',%s,%s}".formatted(BackupServer.SCHEMA, STREAM).replace('\'', '"');
-    new TableOperations(engine.backends, engine.registry, engine.tables, engine.control, settings)
+    new TableOperations(
+            engine.backends,
+            engine.deployment.metadata,
+            engine.registry,
+            engine.deployment.placementRules,
+            engine.tables,
+            engine.control,
+            settings)
         .createTable(ACCOUNT, CreateTable.from(TestEngine.parse(request)), TestEngine.deadline());
     finish();
     engine.awaitStatus("Wide", "ACTIVE");

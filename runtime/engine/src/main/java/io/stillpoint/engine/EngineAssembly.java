@@ -4,6 +4,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TransactionAffinity;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.DataPlane;
 import io.stillpoint.engine.dynamodb.Operation;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
@@ -60,6 +61,7 @@ public final class EngineAssembly implements AutoCloseable {
    * @param clock timestamps and expires idempotency tokens
    */
   public EngineAssembly(
+      Metadata metadata,
       Authenticator authenticator,
       RequestListener listener,
       CapacityMeter meter,
@@ -74,7 +76,7 @@ public final class EngineAssembly implements AutoCloseable {
     TableAccess access = new TableAccess(backends, tables, workers);
     tokenSweeper = new TokenSweeper(access, backends.batchSizers(), clock);
     WriteCommitter committer = new WriteCommitter(access.workers());
-    TransactionAffinity affinity = new TransactionAffinity(tables.registry(), clock);
+    TransactionAffinity affinity = new TransactionAffinity(metadata, clock);
     KeyReadLimiter keyReads = new KeyReadLimiter();
     DataPlane engine =
         new DataPlane(

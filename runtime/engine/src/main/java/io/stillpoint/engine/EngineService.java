@@ -12,6 +12,7 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.RegistryCache;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.quota.Quotas;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -50,13 +51,13 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
-  private final EngineAssembly engine;
+  private final Authenticator authenticator;
   private final NameRegistry registry;
+  private final EngineAssembly engine;
   private final TableListeners tableListeners;
   private final RequestRecorder recorder;
   private final UsageTracker usage;
   private final RegistryCache registrations;
-  private final Authenticator authenticator;
   private final Scheduler scheduler;
 
   /**
@@ -66,6 +67,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
 
   @Activate
   public EngineService(
+      @Reference Metadata metadata,
       @Reference Authenticator authenticator,
       @Reference BackendDirectory backends,
       @Reference TableDirectory tables,
@@ -76,8 +78,8 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     ClassPreloader.load();
     this.registry = registry;
     tableListeners = tableOperations.listeners();
-    usage = new UsageTracker(tables);
-    Quotas quotas = new Quotas(settings, tables);
+    usage = new UsageTracker(backends.clock(), tables);
+    Quotas quotas = new Quotas(backends.clock(), metadata, settings, tables);
     recorder =
         new RequestRecorder(
             usage,
@@ -87,6 +89,7 @@ public final class EngineService implements RequestHandler, RequestStatistics, M
     registrations = tables.registrations();
     engine =
         new EngineAssembly(
+            metadata,
             authenticator,
             recorder,
             new CapacityMeter(quotas, usage),

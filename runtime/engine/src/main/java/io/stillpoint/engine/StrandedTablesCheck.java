@@ -3,7 +3,6 @@ package io.stillpoint.engine;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.feature.Feature;
 import io.stillpoint.engine.feature.Features;
 import io.stillpoint.engine.table.recovery.Inventory;
@@ -31,8 +30,8 @@ public final class StrandedTablesCheck implements HealthCheck {
   private final Features features;
 
   @Activate
-  public StrandedTablesCheck(@Reference NameRegistry registry, @Reference Features features) {
-    inventory = new Inventory(registry.backends(), registry);
+  public StrandedTablesCheck(@Reference Inventory inventory, @Reference Features features) {
+    this.inventory = inventory;
     this.features = features;
   }
 

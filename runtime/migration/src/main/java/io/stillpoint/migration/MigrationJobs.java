@@ -9,9 +9,9 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.RecordSigner;
-import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobDescription;
@@ -94,7 +94,7 @@ final class MigrationJobs implements JobKind, AutoCloseable {
     context = new MigrationContext(host, operations, transport, signer, polls);
     reporter = new MigrationReporter(context);
     unavailable = new UnavailableInstances(host.clock());
-    runner = new JobRunner(monitor, this, steps, lease);
+    runner = monitor.newRunner(this, steps, lease);
     signer.register(QUEUE, this::sources);
     instanceListener =
         instance -> {

@@ -8,8 +8,8 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.RecordSigner;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
@@ -69,8 +69,8 @@ public final class MigrationService implements Migrations, AutoCloseable {
   }
 
   MigrationService(MigrationJobs jobs, JobMonitor monitor) {
-    this.jobs = jobs;
     this.monitor = monitor;
+    this.jobs = jobs;
     context = jobs.context;
   }
 

@@ -1,7 +1,7 @@
 package io.stillpoint.migration;
 
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.protocol.json.JsonWriter;

@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.files.SourceCursor;
-import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.codec.Golden;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.format.table.TableMigration;
 import io.stillpoint.migration.MigrationState.Compared;
 import io.stillpoint.migration.MigrationState.Copying;

@@ -158,6 +158,7 @@ class MigrationTest {
       SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
       requests =
           new EngineService(
+              engine.deployment.metadata,
               Authenticator.NONE,
               engine.backends,
               engine.tables,
@@ -167,7 +168,7 @@ class MigrationTest {
               settings);
       client = new Client(requests);
 
-      ring = TestKeys.ring(engine.registry, keyFolder);
+      ring = TestKeys.ring(engine.deployment, keyFolder);
       signatures = new RecordSignatures(ring);
       DynamoDbTransport transport =
           (address, operation, body, maxBytes) -> {
@@ -374,7 +375,7 @@ class MigrationTest {
     assertEquals(0, compare().differences(), "[BKP-10/ttl]");
     assertEquals(List.of(), target.engine.backends.budget().holders("local"));
     JobSummary job =
-        new JobAdmin(target.engine.jobs)
+        new JobAdmin(target.engine.backends, target.engine.deployment.metadata, target.engine.jobs)
             .list().stream()
                 .filter(each -> each.kind().equals("migration"))
                 .findAny()
@@ -552,7 +553,8 @@ class MigrationTest {
           new Request(ACCOUNT, List.of("Orders"), name, "", "http://source", "", "", "", "", 1, "");
       assertEquals(Optional.empty(), target.migrations.start(request).get(0).blocker());
     }
-    JobAdmin jobs = new JobAdmin(target.engine.jobs);
+    JobAdmin jobs =
+        new JobAdmin(target.engine.backends, target.engine.deployment.metadata, target.engine.jobs);
     Predicate<JobSummary> isUnavailable = job -> job.state() == Migrations.State.UNAVAILABLE;
 
     timesOutFor = Thread.currentThread();

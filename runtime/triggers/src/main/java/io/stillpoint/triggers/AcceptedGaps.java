@@ -1,9 +1,9 @@
 package io.stillpoint.triggers;
 
 import io.stillpoint.api.coordination.VersionedRow;
-import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.Metadata;
 
 /**
  * The last place in each shard at which an operator has accepted a gap. Methods fail as {@link

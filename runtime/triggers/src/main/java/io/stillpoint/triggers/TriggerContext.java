@@ -1,6 +1,6 @@
 package io.stillpoint.triggers;
 
-import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.memory.MemoryBudget;

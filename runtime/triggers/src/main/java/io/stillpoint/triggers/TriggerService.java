@@ -4,7 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.catalog.RecordSigner;
+import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobReport;
@@ -57,11 +57,8 @@ public final class TriggerService implements Triggers {
             MemoryBudget.forResponses());
     jobs = new TriggerJobs(context, this::wakeUp);
     runner =
-        new JobRunner(
-            monitor,
-            jobs,
-            Scheduler.elastic(host.clock(), "trigger-step", STEP_THREADS),
-            TriggerJobs.LEASE);
+        monitor.newRunner(
+            jobs, Scheduler.elastic(host.clock(), "trigger-step", STEP_THREADS), TriggerJobs.LEASE);
     signer.register(
         Trigger.KIND,
         () ->

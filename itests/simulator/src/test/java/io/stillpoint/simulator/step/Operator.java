@@ -15,7 +15,7 @@ import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Setting;
@@ -329,7 +329,7 @@ final class Operator {
     list(Tables.class, Tables::listWithoutSizes).stream()
         .filter(table -> table.status() != TableSummary.Status.ACTIVE)
         .forEach(table -> problems.add(table.toString()));
-    list(NameRegistry.class, Operator::unfinishedOperations)
+    list(Metadata.class, Operator::unfinishedOperations)
         .forEach(intent -> problems.add("Unfinished: " + intent));
     if (damage.isEmpty()) {
       Clients clients = new Clients(simulation, site);
@@ -343,11 +343,11 @@ final class Operator {
   /**
    * No command shows these, but a request with an unknown outcome can take effect until they end.
    */
-  private static List<Intent> unfinishedOperations(NameRegistry registry) {
+  private static List<Intent> unfinishedOperations(Metadata metadata) {
     return AdminErrors.translate(
         "poller:status",
         () -> {
-          try (Lease<CoordinationStore> store = registry.lease()) {
+          try (Lease<CoordinationStore> store = metadata.lease()) {
             return store.service().intents().active(Deadline.after(INTERVAL));
           }
         });

@@ -11,7 +11,7 @@ import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Servers;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
@@ -70,8 +70,7 @@ record ServerCommands(Simulation simulation, Site site) {
   }
 
   void auditHome(Server server) {
-    Instance home =
-        Instance.named(site.call(server, NameRegistry.class, NameRegistry::home).require());
+    Instance home = Instance.named(site.call(server, Metadata.class, Metadata::home).require());
     Violation.require(
         site.model.home.orElse(home) == home,
         Violation.Rule.EFFECT,

@@ -8,8 +8,8 @@ import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.catalog.KnownTimelines;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
@@ -85,8 +85,8 @@ public final class ContinuousBackups implements AutoCloseable {
   }
 
   public ContinuousBackups(FeatureHost host, BackupStores stores, JobMonitor monitor) {
-    this.monitor = monitor;
     this.stores = stores;
+    this.monitor = monitor;
     clock = host.clock();
     owner = new StoreOwner(host);
     timelines = host.timelines();

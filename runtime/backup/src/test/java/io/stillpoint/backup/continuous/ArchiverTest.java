@@ -22,7 +22,6 @@ import io.stillpoint.backup.files.SourceCursor;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.catalog.KnownTimelines;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableAccess;
@@ -31,6 +30,7 @@ import io.stillpoint.engine.changelog.ArchiveCheckpoint;
 import io.stillpoint.engine.changelog.ChangeLog;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.LogHead;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.item.write.DeleteAction;
 import io.stillpoint.engine.item.write.ItemAction;
 import io.stillpoint.engine.item.write.ItemWriter;
@@ -100,15 +100,17 @@ class ArchiverTest {
   private final TestBackend backend = TestBackend.inMemory();
   private final TestClock clock = new TestClock();
   private final BackendDirectory backends = new BackendDirectory(true, clock);
-  private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
-  private final TableDirectory tables = new TableDirectory(backends, registry);
+  private final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
+  private final NameRegistry registry = deployment.registry;
+  private final TableDirectory tables = new TableDirectory(backends, deployment.metadata, registry);
   private final ItemWriter writer =
       new ItemWriter(
           new TableAccess(backends, tables, ForkJoinPool.commonPool()),
           new WriteCommitter(ForkJoinPool.commonPool()));
   private final Map<Integer, Map<String, AttributeValue>> items = new HashMap<>();
 
-  private final TableWatcher watcher = new TableWatcher(backends, tables);
+  private final TableWatcher watcher =
+      new TableWatcher(backends, deployment.knownTimelines, deployment.definitions, tables);
   private final ChangeLogs logs = new ChangeLogs(backends, tables, watcher);
   @TempDir private Path folder;
   private BackupStores stores;
@@ -151,11 +153,11 @@ class ArchiverTest {
         new Archiver(
             new ArchiverContext(
                 logs,
-                registry::isShared,
+                deployment.metadata::isShared,
                 stores,
                 store -> {},
                 () -> "deployment",
-                new KnownTimelines(backends, registry),
+                deployment.knownTimelines,
                 table -> 0,
                 new Heartbeats("server", clock),
                 "server",

@@ -7,15 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.service.component.annotations.Component;
 
 /**
  * Spares those who list the catalogs every few seconds the decoding of unchanged definitions. A
  * result is never outdated, because the caller supplies the stored record. Thread-safe.
  */
+@Component(service = DefinitionCache.class)
 public final class DefinitionCache {
   private final Map<String, Map<TableId, LocatedTable>> byInstance = new ConcurrentHashMap<>();
-
-  DefinitionCache() {}
 
   /**
    * Returns the same as {@link LocatedTable#of}.

@@ -3,6 +3,7 @@ package io.stillpoint.engine.catalog;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.Metadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,31 +22,31 @@ import org.osgi.service.component.annotations.Reference;
     service = {HealthCheck.class, MetricSource.class},
     property = {"hc.name=metadata store", "hc.tags=ready"})
 public final class MetadataStoreCheck implements HealthCheck, MetricSource {
-  private final NameRegistry registry;
-  private final RegistryCache cache;
+  private final Metadata metadata;
   private final SettingsSource settings;
+  private final RegistryCache cache;
 
   @Activate
   public MetadataStoreCheck(
-      @Reference NameRegistry registry,
+      @Reference Metadata metadata,
       @Reference TableDirectory tables,
       @Reference SettingsSource settings) {
+    this.metadata = metadata;
     this.settings = settings;
-    this.registry = registry;
     cache = tables.registrations();
   }
 
   @Override
   public Result execute() {
-    String home = "the home instance '" + registry.home() + "'";
+    String home = "the home instance '" + metadata.home() + "'";
     Optional<String> outage = cache.outage();
     if (outage.isEmpty()) {
-      return registry.isHome(settings.configuredHome())
+      return metadata.isHome(settings.configuredHome())
           ? new Result(Result.Status.OK, "Responding on " + home)
           : new Result(
               Result.Status.WARN,
               "Responding on %s, but a start depends on '%s'. Set home=%s in etc/stillpoint.cfg."
-                  .formatted(home, settings.configuredHome(), registry.home()));
+                  .formatted(home, settings.configuredHome(), metadata.home()));
     }
     return cache.isReady()
         ? new Result(

@@ -7,6 +7,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
@@ -49,6 +50,7 @@ public final class RegistryCache {
   private static final Duration MAX_REGISTRATION_DELAY = Duration.ofMinutes(1);
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final NameRegistry registry;
   private final TableLocator locator;
   private final Object searchLock = new Object();
@@ -86,13 +88,15 @@ public final class RegistryCache {
     }
   }
 
-  RegistryCache(BackendDirectory backends, NameRegistry registry, TableLocator locator) {
+  RegistryCache(
+      BackendDirectory backends, Metadata metadata, NameRegistry registry, TableLocator locator) {
     this.backends = backends;
+    this.metadata = metadata;
     this.registry = registry;
     this.locator = locator;
   }
 
-  /** Lists the registry again. Blocks, and fails as {@link NameRegistry} does. */
+  /** Lists the registry again. Blocks, and fails as {@link Metadata} does. */
   List<TableRegistration> refresh() {
     Instant start = backends.clock().instant();
     Deadline prompt = Deadline.after(TIMEOUT.dividedBy(2));
@@ -113,7 +117,7 @@ public final class RegistryCache {
       if (e instanceof StorageException && confirmed) {
         if (failure == null) {
           LOG.warn(
-              "The metadata store on '{}' is unavailable: {}", registry.home(), e.getMessage());
+              "The metadata store on '{}' is unavailable: {}", metadata.home(), e.getMessage());
         }
         failure = Throwables.message(e);
       }
@@ -129,7 +133,7 @@ public final class RegistryCache {
   /** Returns why the metadata store is unavailable, or empty if it responds. Does not block. */
   public Optional<String> outage() {
     try {
-      registry.locator().requireAvailable();
+      metadata.requireAvailable();
       return Optional.ofNullable(failure);
     } catch (ServiceException e) {
       return Optional.of(Throwables.message(e));
@@ -224,7 +228,7 @@ public final class RegistryCache {
     return backends.instances().stream()
         .filter(InstanceState::isServing)
         .map(InstanceState::name)
-        .filter(instance -> !registry.isHome(instance))
+        .filter(instance -> !metadata.isHome(instance))
         .toList();
   }
 

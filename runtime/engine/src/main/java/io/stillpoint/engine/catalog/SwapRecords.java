@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.deployment.Metadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,18 +16,18 @@ import java.util.function.BiFunction;
 
 /**
  * Stores swap records in the metadata store. Methods block for up to five seconds and fail like
- * those of {@link NameRegistry}. Writes throw {@link StaleRevisionException} after a concurrent
- * change. Thread-safe.
+ * those of {@link Metadata}. Writes throw {@link StaleRevisionException} after a concurrent change.
+ * Thread-safe.
  */
 public final class SwapRecords {
   private static final String COLLECTION = "swap";
   private static final int PAGE_SIZE = 1000;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final NameRegistry registry;
+  private final Metadata metadata;
 
-  public SwapRecords(NameRegistry registry) {
-    this.registry = registry;
+  public SwapRecords(Metadata metadata) {
+    this.metadata = metadata;
   }
 
   /** Returns the record with the given {@link SwapRecord#key}. */
@@ -81,7 +82,7 @@ public final class SwapRecords {
   }
 
   public void delete(SwapRecord record) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       lease
           .service()
           .keyValues()
@@ -90,7 +91,7 @@ public final class SwapRecords {
   }
 
   private <T> T call(BiFunction<VersionedKeyValueStore, Deadline, T> call) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       return call.apply(lease.service().keyValues(), Deadline.after(TIMEOUT));
     }
   }

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ClientMessages;
@@ -39,12 +40,14 @@ public final class TableDirectory {
   private static final String NOT_FOUND = "Requested resource not found";
   private static final Duration MAX_ROUTE_AGE = Duration.ofSeconds(5);
 
+  private final BackendDirectory backends;
+  private final Metadata metadata;
   private final NameRegistry registry;
+  private final Duration maxRouteAge;
   private final TableLocator locator;
   private final RegistryCache registrations;
   private final WriteBarrier writeBarrier;
   private final WriteNotices notices;
-  private final Duration maxRouteAge;
   private final Map<Name, Route> routes = new ConcurrentHashMap<>();
 
   private record Name(String account, String table) {
@@ -56,14 +59,20 @@ public final class TableDirectory {
   private record Route(TableHandle handle, Countdown expiry) {}
 
   @Activate
-  public TableDirectory(@Reference BackendDirectory backends, @Reference NameRegistry registry) {
-    this(backends, registry, MAX_ROUTE_AGE);
+  public TableDirectory(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference NameRegistry registry) {
+    this(backends, metadata, registry, MAX_ROUTE_AGE);
   }
 
-  private TableDirectory(BackendDirectory backends, NameRegistry registry, Duration maxRouteAge) {
+  private TableDirectory(
+      BackendDirectory backends, Metadata metadata, NameRegistry registry, Duration maxRouteAge) {
+    this.backends = backends;
+    this.metadata = metadata;
     this.registry = registry;
-    this.locator = new TableLocator(backends, registry);
-    this.registrations = new RegistryCache(backends, registry, locator);
+    this.locator = new TableLocator(backends, metadata, registry);
+    this.registrations = new RegistryCache(backends, metadata, registry, locator);
     this.writeBarrier = new WriteBarrier(backends, this);
     this.notices = new WriteNotices(backends.clock());
     this.maxRouteAge = maxRouteAge;
@@ -71,8 +80,8 @@ public final class TableDirectory {
 
   /** Creates a directory outside the OSGi framework, with another lifetime for its routes. */
   public static TableDirectory of(
-      BackendDirectory backends, NameRegistry registry, Duration maxRouteAge) {
-    return new TableDirectory(backends, registry, maxRouteAge);
+      BackendDirectory backends, Metadata metadata, NameRegistry registry, Duration maxRouteAge) {
+    return new TableDirectory(backends, metadata, registry, maxRouteAge);
   }
 
   public Duration maxRouteAge() {
@@ -81,11 +90,7 @@ public final class TableDirectory {
 
   /** Returns when a route expires if the registry confirms it now. */
   public Countdown newRouteExpiry() {
-    return registry.clock().after(maxRouteAge);
-  }
-
-  public NameRegistry registry() {
-    return registry;
+    return backends.clock().after(maxRouteAge);
   }
 
   public TableLocator locator() {
@@ -210,7 +215,7 @@ public final class TableDirectory {
         () -> {
           if (registrations.isHanging()) {
             throw ClientMessages.retryable(
-                "The metadata store on '" + registry.home() + "' does not respond.");
+                "The metadata store on '" + metadata.home() + "' does not respond.");
           }
           Deadline deadline = Deadline.after(RegistryCache.TIMEOUT);
           return registry.find(name.account(), name.table(), deadline).stream().toList();

@@ -8,19 +8,20 @@ import io.stillpoint.api.coordination.Intents;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.Metadata;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
  * Stores table intents in the metadata store. At most one intent per table name is active. Methods
- * block and fail like those of {@link NameRegistry}. Thread-safe.
+ * block and fail like those of {@link Metadata}. Thread-safe.
  */
 public final class TableIntents {
-  private final NameRegistry registry;
+  private final Metadata metadata;
 
-  public TableIntents(NameRegistry registry) {
-    this.registry = registry;
+  public TableIntents(Metadata metadata) {
+    this.metadata = metadata;
   }
 
   /**
@@ -29,7 +30,7 @@ public final class TableIntents {
    * @return empty on success, otherwise the intent that holds the table name
    */
   public Optional<TableIntent> begin(TableIntent intent, Deadline deadline) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       Intents.BeginResult result =
           lease.call(
               store ->
@@ -50,14 +51,14 @@ public final class TableIntents {
 
   /** Completes a finished or abandoned intent, which frees the table name for the next one. */
   public void complete(TableIntent intent, String result, Deadline deadline) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       lease.service().intents().complete(intent.key(), Bytes.utf8(result), deadline);
     }
   }
 
   /** Returns the active intents of all servers, oldest first. */
   public List<TableIntent> active(Deadline deadline) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       return lease.call(store -> store.intents().active(deadline)).stream()
           .map(TableIntent::of)
           .filter(Objects::nonNull)

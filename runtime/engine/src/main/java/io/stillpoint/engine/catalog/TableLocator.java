@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.format.table.TableLineage;
@@ -28,10 +29,12 @@ import java.util.function.Function;
  */
 public final class TableLocator {
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final NameRegistry registry;
 
-  public TableLocator(BackendDirectory backends, NameRegistry registry) {
+  public TableLocator(BackendDirectory backends, Metadata metadata, NameRegistry registry) {
     this.backends = backends;
+    this.metadata = metadata;
     this.registry = registry;
   }
 
@@ -60,7 +63,7 @@ public final class TableLocator {
    */
   public Optional<LocatedTable> locate(TableRegistration row, Deadline deadline) {
     Optional<LocatedTable> found = follow(row, deadline);
-    if (found.isPresent() || new TableIntents(registry).isActive(row.table(), deadline)) {
+    if (found.isPresent() || new TableIntents(metadata).isActive(row.table(), deadline)) {
       return found;
     }
     // A deletion or a swap may have completed since the caller read the registration.

@@ -10,6 +10,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -52,7 +53,7 @@ public final class TransactionAffinity {
 
   private static final int PAGE_SIZE = 1_000;
 
-  private final NameRegistry registry;
+  private final Metadata metadata;
   private final InstantSource clock;
   private final Map<Set<TableId>, Long> recordedDays =
       Caffeine.newBuilder()
@@ -62,8 +63,8 @@ public final class TransactionAffinity {
           .asMap();
   private volatile Deadline cooldown = Deadline.after(Duration.ZERO);
 
-  public TransactionAffinity(NameRegistry registry, InstantSource clock) {
-    this.registry = registry;
+  public TransactionAffinity(Metadata metadata, InstantSource clock) {
+    this.metadata = metadata;
     this.clock = clock;
   }
 
@@ -87,7 +88,7 @@ public final class TransactionAffinity {
       return;
     }
     Deadline deadline = Deadline.after(TIMEOUT);
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       // Pairing each table with the first suffices, because lookups are transitive.
       List<String> ids =
           List.copyOf(
@@ -142,7 +143,7 @@ public final class TransactionAffinity {
   private List<Set<TableId>> pairs(Deadline deadline) {
     List<Set<TableId>> pairs = new ArrayList<>();
     String after = "";
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       VersionedKeyValueStore rows = lease.service().keyValues();
       while (true) {
         List<VersionedRow> page = rows.list(COLLECTION, after, PAGE_SIZE, deadline);

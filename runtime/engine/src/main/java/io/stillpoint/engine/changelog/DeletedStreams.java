@@ -22,12 +22,11 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
@@ -57,8 +56,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A table's name must become free, so its log is copied to a hidden table on the same instance.
  * All logs that end in the same hour share this <em>holder</em>, which is dropped as a whole. The
- * metadata store has a row for each stream. Methods block, and fail like those of {@link
- * NameRegistry}. Thread-safe.
+ * metadata store has a row for each stream. Methods block, and fail like those of {@link Metadata}.
+ * Thread-safe.
  */
 public final class DeletedStreams {
   private static final Logger LOG = LoggerFactory.getLogger(DeletedStreams.class);
@@ -75,9 +74,9 @@ public final class DeletedStreams {
   /** The next chunk of each unfinished copy. After a restart, a copy begins again. */
   private final Map<TableId, Long> progress = new ConcurrentHashMap<>();
 
-  public DeletedStreams(BackendDirectory backends, NameRegistry registry) {
+  public DeletedStreams(BackendDirectory backends, Metadata metadata) {
     this.backends = backends;
-    metadata = new Metadata(registry);
+    this.metadata = metadata;
     sequencer = new Sequencer(backends.clock());
   }
 

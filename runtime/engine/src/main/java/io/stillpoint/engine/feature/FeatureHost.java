@@ -7,9 +7,8 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.catalog.KnownTimelines;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
@@ -19,6 +18,8 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.stream.StreamReader;
+import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -53,7 +54,10 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = FeatureHost.class)
 public final class FeatureHost {
   private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final KnownTimelines knownTimelines;
   private final NameRegistry registry;
+  private final DefinitionCache definitions;
   private final TableDirectory tables;
   private final ControlPlane control;
   private final SettingsSource settings;
@@ -61,11 +65,18 @@ public final class FeatureHost {
   @Activate
   public FeatureHost(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference KnownTimelines knownTimelines,
+      @Reference NameRegistry registry,
+      @Reference DefinitionCache definitions,
       @Reference TableDirectory tables,
       @Reference ControlPlane control,
       @Reference SettingsSource settings) {
     this.backends = backends;
-    this.registry = tables.registry();
+    this.metadata = metadata;
+    this.knownTimelines = knownTimelines;
+    this.registry = registry;
+    this.definitions = definitions;
     this.tables = tables;
     this.control = control;
     this.settings = settings;
@@ -103,9 +114,8 @@ public final class FeatureHost {
    * whose definition is damaged.
    */
   public Map<TableId, LocatedTable> catalog(String instance) {
-    return registry
-        .definitions()
-        .decodeAll(instance, backends.unleased(instance).tables(TableData.defaultDeadline()));
+    return definitions.decodeAll(
+        instance, backends.unleased(instance).tables(TableData.defaultDeadline()));
   }
 
   /** Returns the name of an instance's backend, such as {@code postgres}. */
@@ -128,7 +138,7 @@ public final class FeatureHost {
 
   /** Returns whether any server is still creating, updating or deleting a table. */
   public boolean hasActiveIntent(TableId table) {
-    return new TableIntents(registry).isActive(table, TableData.defaultDeadline());
+    return new TableIntents(metadata).isActive(table, TableData.defaultDeadline());
   }
 
   /**
@@ -208,12 +218,12 @@ public final class FeatureHost {
 
   /** Returns the metadata store, in which a feature keeps collections of its own. */
   public Metadata metadata() {
-    return new Metadata(registry);
+    return metadata;
   }
 
   /** Returns whether other servers can use the same metadata store. */
   public boolean isShared() {
-    return registry.isShared();
+    return metadata.isShared();
   }
 
   /**
@@ -251,6 +261,6 @@ public final class FeatureHost {
 
   /** Returns the timelines, to which the positions in change logs refer. */
   public KnownTimelines timelines() {
-    return new KnownTimelines(backends, registry);
+    return knownTimelines;
   }
 }

@@ -12,7 +12,9 @@ import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Retry;
@@ -46,6 +48,8 @@ public final class JobAdmin implements Jobs, MetricSource {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration HOME_RESTART_TIMEOUT = Duration.ofMinutes(5);
 
+  private final BackendDirectory backends;
+  private final Metadata metadata;
   private final JobMonitor monitor;
 
   /**
@@ -61,7 +65,8 @@ public final class JobAdmin implements Jobs, MetricSource {
     String cancelAdvice();
   }
 
-  private record QueuedHandle(JobMonitor monitor, JobKind kind, Job job) implements Handle {
+  private record QueuedHandle(Metadata metadata, JobMonitor monitor, JobKind kind, Job job)
+      implements Handle {
     @Override
     public JobSummary read() {
       JobReport report = monitor.find(job.id()).orElseThrow(() -> notFound(job.id()));
@@ -70,7 +75,7 @@ public final class JobAdmin implements Jobs, MetricSource {
 
     @Override
     public boolean cancel() {
-      try (Lease<CoordinationStore> store = monitor.registry().lease()) {
+      try (Lease<CoordinationStore> store = metadata.lease()) {
         return kind.cancel(job, store.service().jobs());
       }
     }
@@ -100,7 +105,12 @@ public final class JobAdmin implements Jobs, MetricSource {
   }
 
   @Activate
-  public JobAdmin(@Reference JobMonitor monitor) {
+  public JobAdmin(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference JobMonitor monitor) {
+    this.backends = backends;
+    this.metadata = metadata;
     this.monitor = monitor;
   }
 
@@ -124,7 +134,7 @@ public final class JobAdmin implements Jobs, MetricSource {
       byId.put(job.id(), job);
     }
     // Read second, so that a job which ends meanwhile is not missed.
-    Instant since = monitor.registry().clock().instant().minus(JobMonitor.HISTORY);
+    Instant since = backends.clock().instant().minus(JobMonitor.HISTORY);
     monitor.store(kind.queue()).history().stream()
         .filter(ended -> !ended.endedBefore(since))
         .map(ended -> summarize(kind, ended))
@@ -200,8 +210,7 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   /** Repeats a read that fails while the home instance's bundle or settings are being replaced. */
   private <T> T acrossHomeRestart(Supplier<T> read) {
-    BooleanSupplier restarting =
-        () -> monitor.registry().backends().suspensions().find(monitor.registry().home()) != null;
+    BooleanSupplier restarting = () -> backends.suspensions().find(metadata.home()) != null;
     AtomicBoolean wasRestarting = new AtomicBoolean();
     return Retry.on(AdminException.class, e -> wasRestarting.get() || restarting.getAsBoolean())
         .withBackoff(new Backoff(POLL_INTERVAL, POLL_INTERVAL))
@@ -236,7 +245,7 @@ public final class JobAdmin implements Jobs, MetricSource {
       for (JobKind kind : monitor.kinds()) {
         Optional<Job> job = run(() -> monitor.find(kind.queueId(id))).map(JobReport::job);
         if (job.isPresent() && job.get().queue().equals(kind.queue())) {
-          return new QueuedHandle(monitor, kind, job.get());
+          return new QueuedHandle(metadata, monitor, kind, job.get());
         }
       }
     }

@@ -3,9 +3,9 @@ package io.stillpoint.engine.job;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.admin.JobAction;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * that stays the same. It therefore needs nothing from the job's owner, which may hang or be gone,
  * and the servers' clocks need not agree.
  *
- * <p>Thread-safe. Methods that read jobs block, and fail like those of {@link NameRegistry}.
+ * <p>Thread-safe. Methods that read jobs block, and fail like those of {@link Metadata}.
  */
 @Component(service = JobMonitor.class)
 public final class JobMonitor implements AutoCloseable {
@@ -50,7 +50,8 @@ public final class JobMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  private final NameRegistry registry;
+  private final BackendDirectory backends;
+  private final Metadata metadata;
 
   /** Not a runner's executor, whose threads may be the ones that hang. */
   private final Scheduler poller;
@@ -68,18 +69,20 @@ public final class JobMonitor implements AutoCloseable {
   private record Observation(long advances, long since) {}
 
   @Activate
-  public JobMonitor(@Reference NameRegistry registry) {
-    this.registry = registry;
-    poller = new Scheduler(registry.clock(), "job-monitor", 1);
+  public JobMonitor(@Reference BackendDirectory backends, @Reference Metadata metadata) {
+    this.backends = backends;
+    this.metadata = metadata;
+    poller = new Scheduler(backends.clock(), "job-monitor", 1);
     poller.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 
-  NameRegistry registry() {
-    return registry;
+  /** Creates a runner for a kind of job, whose jobs this monitor then observes. */
+  public JobRunner newRunner(JobKind kind, Scheduler scheduler, Duration lease) {
+    return new JobRunner(backends, metadata, this, kind, scheduler, lease);
   }
 
   JobStore store(String queue) {
-    return new JobStore(new Metadata(registry), registry.clock(), queue);
+    return new JobStore(metadata, backends.clock(), queue);
   }
 
   void register(JobKind kind) {
@@ -105,7 +108,7 @@ public final class JobMonitor implements AutoCloseable {
    */
   public <T> T runLocally(
       LocalJob.Subject subject, List<JobAction> actions, Function<LocalJob, T> operation) {
-    LocalJob job = new LocalJob(registry.clock(), subject, actions);
+    LocalJob job = new LocalJob(backends.clock(), subject, actions);
     localJobs.add(job);
     try {
       T result = operation.apply(job);
@@ -163,7 +166,7 @@ public final class JobMonitor implements AutoCloseable {
   /** Reports a job by its ID in the queue, even if it has ended. */
   Optional<JobReport> find(String queueId) {
     Optional<Job> entry;
-    try (Lease<CoordinationStore> store = registry.lease()) {
+    try (Lease<CoordinationStore> store = metadata.lease()) {
       entry = store.service().jobs().find(queueId, JobRunner.defaultDeadline());
     }
     // The entry of a withdrawn job only says that it was canceled.
@@ -176,7 +179,7 @@ public final class JobMonitor implements AutoCloseable {
   private JobReport observe(Job job) {
     JobProgress stored = JobProgress.of(job);
     return stored.report(
-        job, registry.clock().instant(), idleTime(job, stored.counts().advances()));
+        job, backends.clock().instant(), idleTime(job, stored.counts().advances()));
   }
 
   private Duration idleTime(Job job, long advances) {
@@ -184,7 +187,7 @@ public final class JobMonitor implements AutoCloseable {
     if (job.generation() == 0 || job.state() == Job.State.DONE) {
       return Duration.ZERO;
     }
-    long now = registry.clock().nanoTime();
+    long now = backends.clock().nanoTime();
     Observation seen =
         observationsOf(job.queue())
             .merge(

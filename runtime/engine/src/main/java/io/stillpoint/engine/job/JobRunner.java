@@ -9,8 +9,9 @@ import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.api.coordination.JobQueue.Claim;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.Scheduler;
@@ -65,8 +66,9 @@ public final class JobRunner implements AutoCloseable {
   /** A server's leases grow by their basic length for each so many jobs that it holds. */
   static final int JOBS_PER_LEASE_LENGTH = 250;
 
+  private final BackendDirectory backends;
+  private final Metadata metadata;
   private final JobMonitor monitor;
-  private final NameRegistry registry;
   private final JobKind kind;
   private final Scheduler scheduler;
   private final Duration baseLease;
@@ -93,9 +95,16 @@ public final class JobRunner implements AutoCloseable {
    * @param lease how long an unresponsive server keeps a job if it holds few; must exceed the
    *     longest step
    */
-  public JobRunner(JobMonitor monitor, JobKind kind, Scheduler scheduler, Duration lease) {
+  JobRunner(
+      BackendDirectory backends,
+      Metadata metadata,
+      JobMonitor monitor,
+      JobKind kind,
+      Scheduler scheduler,
+      Duration lease) {
+    this.backends = backends;
+    this.metadata = metadata;
     this.monitor = monitor;
-    this.registry = monitor.registry();
     this.kind = kind;
     this.scheduler = scheduler;
     this.baseLease = lease;
@@ -135,7 +144,7 @@ public final class JobRunner implements AutoCloseable {
   private void add(String name, Bytes payload) {
     for (int attempt = 1; ; attempt++) {
       String id = name + "/" + attempt;
-      try (Lease<CoordinationStore> store = registry.lease()) {
+      try (Lease<CoordinationStore> store = metadata.lease()) {
         JobQueue jobs = store.service().jobs();
         Optional<Job> existing = jobs.find(id, defaultDeadline());
         if (existing.isPresent()) {
@@ -164,7 +173,7 @@ public final class JobRunner implements AutoCloseable {
   public void cancel(String name) {
     schedule(
         () -> {
-          try (Lease<CoordinationStore> store = registry.lease()) {
+          try (Lease<CoordinationStore> store = metadata.lease()) {
             JobQueue jobs = store.service().jobs();
             unfinished(jobs, name).forEach(id -> jobs.cancel(id, defaultDeadline()));
           } catch (StorageException | ServiceException e) {
@@ -199,7 +208,7 @@ public final class JobRunner implements AutoCloseable {
 
   /** Deletes jobs that completed at least {@code age} ago, and the expired history. Blocks. */
   void purge(Duration age) {
-    try (Lease<CoordinationStore> store = registry.lease()) {
+    try (Lease<CoordinationStore> store = metadata.lease()) {
       JobQueue jobs = store.service().jobs();
       int purged;
       do {
@@ -223,7 +232,7 @@ public final class JobRunner implements AutoCloseable {
     try {
       while (hasCapacity()) {
         Optional<Claim> claim;
-        try (Lease<CoordinationStore> store = registry.lease()) {
+        try (Lease<CoordinationStore> store = metadata.lease()) {
           claim = store.service().jobs().claim(kind.queue(), owner, lease(), defaultDeadline());
         }
         if (claim.isEmpty()) {
@@ -280,7 +289,7 @@ public final class JobRunner implements AutoCloseable {
 
   /** Returns how long a job yields to requests after a step. Its lease outlasts that. */
   Duration restAfter(Duration work, JobHandler handler) {
-    Duration rest = registry.backends().budget().restAfter(work, handler.yieldsTo());
+    Duration rest = backends.budget().restAfter(work, handler.yieldsTo());
     return Collections.min(List.of(rest, baseLease.dividedBy(10)));
   }
 
@@ -330,7 +339,7 @@ public final class JobRunner implements AutoCloseable {
   }
 
   Lease<CoordinationStore> leaseStore() {
-    return registry.lease();
+    return metadata.lease();
   }
 
   JobStore store() {
@@ -338,7 +347,7 @@ public final class JobRunner implements AutoCloseable {
   }
 
   EngineClock clock() {
-    return registry.clock();
+    return backends.clock();
   }
 
   /**

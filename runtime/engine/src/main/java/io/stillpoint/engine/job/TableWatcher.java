@@ -5,11 +5,11 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
-import io.stillpoint.engine.catalog.KnownTimelines;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.WriteNotices;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.engine.time.InstanceScheduler;
@@ -50,7 +50,8 @@ public final class TableWatcher implements AutoCloseable {
   private static final Duration CLOCK_STEP = Duration.ofSeconds(5);
 
   private final BackendDirectory backends;
-  private final NameRegistry registry;
+  private final KnownTimelines knownTimelines;
+  private final DefinitionCache definitions;
   private final WriteNotices notices;
   private final EngineClock clock;
   private final Scheduler timer;
@@ -60,9 +61,14 @@ public final class TableWatcher implements AutoCloseable {
   private final List<TablePoller<?>> pollers = new CopyOnWriteArrayList<>();
 
   /** Starts watching. */
-  public TableWatcher(BackendDirectory backends, TableDirectory tables) {
+  public TableWatcher(
+      BackendDirectory backends,
+      KnownTimelines knownTimelines,
+      DefinitionCache definitions,
+      TableDirectory tables) {
     this.backends = backends;
-    registry = tables.registry();
+    this.knownTimelines = knownTimelines;
+    this.definitions = definitions;
     notices = tables.notices();
     clock = backends.clock();
     surveys = new InstanceScheduler(clock, "survey");
@@ -135,7 +141,7 @@ public final class TableWatcher implements AutoCloseable {
 
     private void run() {
       try {
-        String timeline = new KnownTimelines(backends, registry).current(instance);
+        String timeline = knownTimelines.current(instance);
         Survey survey = read(Objects.equals(timeline, lastTimeline));
         pollers.forEach(poller -> poller.onSurvey(survey));
         last = survey;
@@ -151,7 +157,7 @@ public final class TableWatcher implements AutoCloseable {
       long nanoTime = clock.nanoTime();
       Instant time = clock.instant();
       List<StoredTable> stored = backends.unleased(instance).tables(TableData.defaultDeadline());
-      Map<TableId, LocatedTable> catalog = registry.definitions().decodeAll(instance, stored);
+      Map<TableId, LocatedTable> catalog = definitions.decodeAll(instance, stored);
       List<LocatedTable> tables =
           catalog.values().stream().filter(TableWatcher::isWatched).toList();
       LocatedTable stamps = catalog.get(SystemTables.STAMPS.id());

@@ -8,7 +8,9 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DetachedTask;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.time.Scheduler;
@@ -51,8 +53,9 @@ public final class DeploymentService implements Deployment, HealthCheck {
   /** Lets a command follow one that has just failed on its first server. */
   private static final Duration ROLLOUT_WAIT = Duration.ofSeconds(10);
 
+  private final BackendDirectory backends;
+  private final Metadata metadata;
   private final DeploymentStore store;
-  private final NameRegistry registry;
   private final Reconciler reconciler;
   private final RolloutJobs jobs;
   private final JobRunner runner;
@@ -74,16 +77,22 @@ public final class DeploymentService implements Deployment, HealthCheck {
   volatile @Nullable DeploymentTarget target;
 
   @Activate
-  public DeploymentService(@Reference DeploymentStore store, @Reference JobMonitor monitor) {
+  public DeploymentService(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference ServerRegistry servers,
+      @Reference DeploymentStore store,
+      @Reference JobMonitor monitor) {
+    this.backends = backends;
+    this.metadata = metadata;
     this.store = store;
-    registry = store.metadata().registry();
-    JarRepository jars = new JarRepository(store.metadata(), store.folder().resolve("jars"));
-    reconciler = new Reconciler(store, jars, this::requireTarget);
-    jobs = new RolloutJobs(store, jars);
-    runner =
-        new JobRunner(monitor, jobs, Scheduler.elastic(registry.clock(), "rollout", 1), JOB_LEASE);
-    scheduler = new Scheduler(registry.clock(), "deployment", 2);
-    registry.backends().services().addListener(instanceListener);
+    JarRepository jars = new JarRepository(metadata, store.folder().resolve("jars"));
+    reconciler =
+        new Reconciler(backends.clock(), metadata, servers, store, jars, this::requireTarget);
+    jobs = new RolloutJobs(backends.clock(), metadata, servers, store, jars);
+    runner = monitor.newRunner(jobs, Scheduler.elastic(backends.clock(), "rollout", 1), JOB_LEASE);
+    scheduler = new Scheduler(backends.clock(), "deployment", 2);
+    backends.services().addListener(instanceListener);
     scheduler.schedule(this::poll, Duration.ZERO);
   }
 
@@ -93,7 +102,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   private void onInstanceChanged(String instance) {
-    if (!firstPass.isDone() && registry.isHome(instance)) {
+    if (!firstPass.isDone() && metadata.isHome(instance)) {
       scheduler.schedule(this::check, Duration.ZERO);
     }
   }
@@ -108,7 +117,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   private void check() {
-    if (!firstPass.isDone() && !registry.backends().isServing(registry.home())) {
+    if (!firstPass.isDone() && !backends.isServing(metadata.home())) {
       return;
     }
     store.tryRead();
@@ -145,7 +154,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Override
   public boolean isShared() {
-    return registry.isShared();
+    return metadata.isShared();
   }
 
   @Override
@@ -254,7 +263,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
 
   @Deactivate
   void close() {
-    registry.backends().services().removeListener(instanceListener);
+    backends.services().removeListener(instanceListener);
     scheduler.close();
     runner.close();
   }

@@ -5,11 +5,10 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.SensitiveRecord;
-import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.SensitiveRecord;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.error.ServiceException;
@@ -45,6 +44,7 @@ public final class DeploymentStore {
   private static final Retry RETRY = Retry.onResult().atMost(10);
 
   private final Metadata metadata;
+  private final ServerRegistry servers;
   private final RecordSignatures signatures;
   private final Path folder;
   private final LocalFile<Revision> copy;
@@ -54,20 +54,18 @@ public final class DeploymentStore {
   @Activate
   public DeploymentStore(
       BundleContext context,
-      @Reference NameRegistry registry,
+      @Reference Metadata metadata,
+      @Reference ServerRegistry servers,
       @Reference RecordSignatures signatures) {
+    this.metadata = metadata;
+    this.servers = servers;
     this.signatures = signatures;
-    metadata = new Metadata(registry);
     folder =
         Path.of(Objects.toString(context.getProperty("stillpoint.data"), "stillpoint-data"))
             .resolve(ConfigurationFolders.SHARED)
             .toAbsolutePath();
     copy = new LocalFile<>(folder.resolve("record.json"), DeploymentFormat.REVISION, Revision.NONE);
     signatures.register(COLLECTION, this::sensitiveRecords);
-  }
-
-  Metadata metadata() {
-    return metadata;
   }
 
   /** Returns the folder of this server's copies. */
@@ -198,8 +196,7 @@ public final class DeploymentStore {
    * none.
    */
   void requireServersCanFollow() {
-    for (ServerRegistry.Report server :
-        metadata.registry().servers().running(TableData.defaultDeadline())) {
+    for (ServerRegistry.Report server : servers.running(TableData.defaultDeadline())) {
       String name = "Server " + server.id() + " on " + server.details().host();
       if (!server.details().masterKeys().contains(signatures.fingerprint())) {
         throw new AdminException(

@@ -4,7 +4,7 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
-import io.stillpoint.engine.catalog.Metadata;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;

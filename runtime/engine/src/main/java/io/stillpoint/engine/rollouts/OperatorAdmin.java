@@ -5,6 +5,7 @@ import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.engine.backend.BackendDirectory;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -25,10 +26,12 @@ public final class OperatorAdmin implements Operators {
   private static final String STATUS_COMMAND = "operator:list";
   private static final int TOKEN_BYTES = 32;
 
+  private final BackendDirectory backends;
   private final DeploymentStore store;
 
   @Activate
-  public OperatorAdmin(@Reference DeploymentStore store) {
+  public OperatorAdmin(@Reference BackendDirectory backends, @Reference DeploymentStore store) {
+    this.backends = backends;
     this.store = store;
   }
 
@@ -45,8 +48,7 @@ public final class OperatorAdmin implements Operators {
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);
     String token = TOKEN_PREFIX + Bytes.wrap(random).hex();
-    Operator operator =
-        new Operator(name, Set.copyOf(permissions), store.metadata().registry().clock().instant());
+    Operator operator = new Operator(name, Set.copyOf(permissions), backends.clock().instant());
     update(
         record -> {
           store.requireServersCanFollow();

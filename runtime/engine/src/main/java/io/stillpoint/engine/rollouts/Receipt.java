@@ -1,7 +1,7 @@
 package io.stillpoint.engine.rollouts;
 
-import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.server.audit.AuditEvent;
 import java.util.Optional;
 

@@ -6,6 +6,8 @@ import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
@@ -55,6 +57,7 @@ final class Reconciler {
   /** A declaration with which this server could not catch up. */
   record Failure(Declaration declaration, String reason, int retries, Countdown nextAttempt) {}
 
+  private final Metadata metadata;
   private final DeploymentStore store;
   private final JarRepository jars;
   private final Supplier<DeploymentTarget> target;
@@ -66,12 +69,19 @@ final class Reconciler {
   /** The result of this server's last turn since it started. Guarded by this. */
   private @Nullable Receipt lastTurn;
 
-  Reconciler(DeploymentStore store, JarRepository jars, Supplier<DeploymentTarget> target) {
+  Reconciler(
+      EngineClock clock,
+      Metadata metadata,
+      ServerRegistry servers,
+      DeploymentStore store,
+      JarRepository jars,
+      Supplier<DeploymentTarget> target) {
+    this.clock = clock;
+    this.metadata = metadata;
     this.store = store;
     this.jars = jars;
     this.target = target;
-    clock = store.metadata().registry().clock();
-    self = store.metadata().registry().servers().id();
+    self = servers.id();
     state =
         new LocalFile<>(
             store.folder().resolve("applied.json"), DeploymentFormat.APPLIED, AppliedState.EMPTY);
@@ -187,7 +197,7 @@ final class Reconciler {
     if (receipt == null || !receipt.isFor(rollout)) {
       boolean interrupted =
           receipt == null
-              && Receipt.find(store.metadata(), rollout)
+              && Receipt.find(metadata, rollout)
                   .filter(stored -> stored.outcome() != Receipt.Outcome.SUCCEEDED)
                   .isPresent();
       // The change itself may have crashed the server, and would then crash the others.
@@ -197,7 +207,7 @@ final class Reconciler {
               : attempt(record, rollout);
       lastTurn = receipt;
     }
-    receipt.store(store.metadata(), self);
+    receipt.store(metadata, self);
     return receipt;
   }
 
@@ -208,7 +218,7 @@ final class Reconciler {
           JarRepository.digests(List.of(rollout.change(), rollout.replaced()))
               .forEach(jars::publish);
         }
-        Receipt.of(rollout, Receipt.Outcome.STARTED).store(store.metadata(), self);
+        Receipt.of(rollout, Receipt.Outcome.STARTED).store(metadata, self);
         apply(record, rollout.change(), rollout.terms());
       } else {
         Terms terms = new Terms(Occasion.CATCH_UP, rollout.terms().discard());

@@ -8,13 +8,14 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.Problem;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.ServerRegistry;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Duration;
 import java.util.List;
@@ -31,9 +32,11 @@ final class RolloutHandler implements JobHandler {
   /** Ends the turn of a server that runs but does not act, as one without the master key does. */
   private static final Duration MAX_TURN = Duration.ofMinutes(3);
 
+  private final EngineClock clock;
+  private final Metadata metadata;
+  private final ServerRegistry servers;
   private final DeploymentStore store;
   private final JarRepository jars;
-  private final NameRegistry registry;
   private final String id;
 
   /** The rollout as the last step saw it, and when its current server runs out of time. */
@@ -42,11 +45,19 @@ final class RolloutHandler implements JobHandler {
   private @Nullable Turn turn;
   private Work work = new Work(0, 0);
 
-  RolloutHandler(DeploymentStore store, JarRepository jars, String id) {
+  RolloutHandler(
+      EngineClock clock,
+      Metadata metadata,
+      ServerRegistry servers,
+      DeploymentStore store,
+      JarRepository jars,
+      String id) {
+    this.clock = clock;
+    this.metadata = metadata;
+    this.servers = servers;
     this.store = store;
     this.jars = jars;
     this.id = id;
-    registry = store.metadata().registry();
   }
 
   @Override
@@ -71,7 +82,7 @@ final class RolloutHandler implements JobHandler {
         return new Step.Done(Bytes.EMPTY);
       }
       if (turn == null || !turn.rollout().equals(rollout)) {
-        turn = new Turn(rollout, registry.clock().after(MAX_TURN));
+        turn = new Turn(rollout, clock.after(MAX_TURN));
       }
       Rollout next = next(turn);
       if (!next.isActive()) {
@@ -92,16 +103,16 @@ final class RolloutHandler implements JobHandler {
   /** Returns the rollout after the current turn, or unchanged while that lasts. */
   private Rollout next(Turn current) {
     Rollout rollout = current.rollout();
-    SortedSet<String> running = new TreeSet<>(Set.of(registry.servers().id()));
+    SortedSet<String> running = new TreeSet<>(Set.of(servers.id()));
     // By their reports: a server that restarts its home instance has no connection to the store.
-    registry.servers().others(TableData.defaultDeadline()).stream()
+    servers.others(TableData.defaultDeadline()).stream()
         .filter(ServerRegistry.Peer::live)
         .forEach(server -> running.add(server.report().id()));
     List<String> remaining =
         running.stream().filter(server -> !rollout.servers().contains(server)).toList();
     work = new Work(rollout.servers().size() - 1, rollout.servers().size() + remaining.size());
 
-    Receipt receipt = Receipt.find(store.metadata(), rollout).orElse(null);
+    Receipt receipt = Receipt.find(metadata, rollout).orElse(null);
     if (receipt != null && receipt.outcome() == Receipt.Outcome.SUCCEEDED) {
       return passOn(rollout, remaining);
     }

@@ -7,10 +7,13 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
 import io.stillpoint.engine.job.JobReport;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +22,13 @@ import java.util.List;
  * The kind of the jobs that drive {@link Rollout}s. Their state is in the signed record, not in the
  * queue.
  */
-record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind {
+record RolloutJobs(
+    EngineClock clock,
+    Metadata metadata,
+    ServerRegistry servers,
+    DeploymentStore store,
+    JarRepository jars)
+    implements JobKind {
   private static final String KIND = "rollout";
 
   @Override
@@ -29,16 +38,13 @@ record RolloutJobs(DeploymentStore store, JarRepository jars) implements JobKind
 
   /** Adds a rollout's job unless it exists. Blocks. */
   void add(String id) {
-    store
-        .metadata()
-        .call(
-            (metadata, deadline) ->
-                metadata.jobs().add(id, KIND, Bytes.utf8(id), Duration.ZERO, deadline));
+    metadata.call(
+        (home, deadline) -> home.jobs().add(id, KIND, Bytes.utf8(id), Duration.ZERO, deadline));
   }
 
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
-    return new RolloutHandler(store, jars, job.id());
+    return new RolloutHandler(clock, metadata, servers, store, jars, job.id());
   }
 
   @Override

@@ -12,10 +12,12 @@ import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.OptionalBundle;
-import io.stillpoint.engine.catalog.HomeMover;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.ServerRegistry;
-import io.stillpoint.engine.catalog.ServerRegistry.Reach;
+import io.stillpoint.engine.deployment.HomeLocator;
+import io.stillpoint.engine.deployment.HomeMover;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Reach;
 import io.stillpoint.engine.dynamodb.auth.KeyRing;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
@@ -62,11 +64,12 @@ public final class ServerAdmin implements Servers {
   private static final int BUSIEST = 50;
 
   private final BundleContext context;
-  private final NameRegistry registry;
-  private final KeyRing keys;
-  private final HomeMover mover;
-  private final JobMonitor jobs;
+  private final BackendDirectory backends;
+  private final Metadata metadata;
   private final ServerRegistry servers;
+  private final KeyRing keys;
+  private final JobMonitor jobs;
+  private final HomeMover mover;
   private final Scheduler scheduler;
   private final Consumer<String> listener;
   private final Countdown startup;
@@ -101,15 +104,19 @@ public final class ServerAdmin implements Servers {
   public ServerAdmin(
       BundleContext context,
       @Reference BackendDirectory backends,
-      @Reference NameRegistry registry,
+      @Reference Metadata metadata,
+      @Reference InstanceIdentities identities,
+      @Reference HomeLocator homeLocator,
+      @Reference ServerRegistry servers,
       @Reference KeyRing keys,
       @Reference JobMonitor jobs) {
-    this.jobs = jobs;
     this.context = context;
-    this.registry = registry;
+    this.backends = backends;
+    this.metadata = metadata;
     this.keys = keys;
-    mover = new HomeMover(backends, registry, StepListener.none());
-    servers = registry.servers();
+    this.jobs = jobs;
+    mover = new HomeMover(backends, metadata, identities, homeLocator, StepListener.none());
+    this.servers = servers;
     startup = backends.clock().after(STARTUP);
     // Two threads, because a health check can take seconds, and a change of an instance is urgent.
     scheduler = new Scheduler(backends.clock(), "server-report", 2);
@@ -181,7 +188,7 @@ public final class ServerAdmin implements Servers {
           lastHealth = checkHealth();
           boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
           quickReports = starting ? Math.max(0, quickReports - 1) : 0;
-          nextCheck = registry.clock().after(quickReports > 0 ? Duration.ZERO : REPORT_INTERVAL);
+          nextCheck = backends.clock().after(quickReports > 0 ? Duration.ZERO : REPORT_INTERVAL);
           report();
         });
   }
@@ -197,7 +204,7 @@ public final class ServerAdmin implements Servers {
 
   private void ifShared(Runnable report) {
     try {
-      if (registry.isShared()) {
+      if (metadata.isShared()) {
         report.run();
       }
     } catch (StorageException | ServiceException e) {
@@ -223,7 +230,6 @@ public final class ServerAdmin implements Servers {
   }
 
   private Map<String, Reach> reach() {
-    BackendDirectory backends = registry.backends();
     Map<String, Reach> instances = new TreeMap<>();
     backends.instances().forEach(state -> instances.putIfAbsent(state.name(), reachOf(state)));
     if (!startup.hasPassed()) {
@@ -278,7 +284,7 @@ public final class ServerAdmin implements Servers {
         bundleVersions(),
         health.status(),
         keys.rotation().fingerprints(),
-        registry.clock().instant(),
+        backends.clock().instant(),
         true,
         activity(health));
   }
@@ -313,7 +319,7 @@ public final class ServerAdmin implements Servers {
 
   @Deactivate
   void close() {
-    registry.backends().services().removeListener(listener);
+    backends.services().removeListener(listener);
     scheduler.close();
     try {
       if (reported != null) {

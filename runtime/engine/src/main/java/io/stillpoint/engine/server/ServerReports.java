@@ -2,10 +2,10 @@ package io.stillpoint.engine.server;
 
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
-import io.stillpoint.engine.catalog.ServerDetails;
-import io.stillpoint.engine.catalog.ServerRegistry.Peer;
-import io.stillpoint.engine.catalog.ServerRegistry.Reach;
-import io.stillpoint.engine.catalog.ServerRegistry.Report;
+import io.stillpoint.engine.deployment.ServerDetails;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
+import io.stillpoint.engine.deployment.ServerRegistry.Reach;
+import io.stillpoint.engine.deployment.ServerRegistry.Report;
 import java.util.Map;
 import java.util.stream.Stream;
 

@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.format.table.TableSnapshots;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ServiceException;
@@ -65,12 +66,13 @@ public final class SnapshotSource {
   @Activate
   public SnapshotSource(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
       @Reference NameRegistry registry,
       @Reference SnapshotDirectory directory) {
     this.backends = backends;
     this.registry = registry;
     this.directory = directory;
-    locator = new TableLocator(backends, registry);
+    locator = new TableLocator(backends, metadata, registry);
     directory.onRemoved(this::expireSnapshotsOf);
   }
 

@@ -8,10 +8,7 @@ import static io.stillpoint.engine.codec.Golden.day;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.Intent;
-import io.stillpoint.api.coordination.VersionedRow;
-import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.SwapPhase;
-import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.format.table.TableDocument;
 import io.stillpoint.protocol.json.Json;
 import java.util.List;
@@ -77,38 +74,6 @@ class CatalogGoldenTest {
 
   private static TableIntent intent(String kind, Bytes payload) {
     return TableIntent.of(new Intent("k", "scope", kind, payload, true, Bytes.EMPTY));
-  }
-
-  @Test
-  void serverReport() {
-    var instances = Map.of("left", ServerRegistry.Reach.SERVING, "*", ServerRegistry.Reach.NONE);
-    var full =
-        new ServerDetails(
-            "h",
-            "http://h:8000",
-            "0.1.0",
-            Map.of("a", "1.0", "b", "2.0"),
-            "WARN",
-            List.of("k1"),
-            new Servers.Activity(
-                List.of(new Servers.Finding("disk", false, "full")),
-                Map.of("default", "1f"),
-                2.5,
-                List.of(new Usage.Traffic(ACCOUNT, "Music", 2.5, 1, 0.5, 0, 0.01)),
-                List.of()));
-    assertSameBytes(
-        "server-report.json",
-        new ServerRegistry.Report("s1", day(1), instances, full),
-        ServerRegistry.codec("s1"));
-  }
-
-  @Test
-  void moveMarker() {
-    assertSameBytes(
-        "move-marker.json",
-        new MoveMarker(MoveMarker.State.LEAVING, "right", "store-2", 7),
-        stored -> MoveMarker.decode(new VersionedRow("store", "move", 7, stored)),
-        MoveMarker::encode);
   }
 
   @Test

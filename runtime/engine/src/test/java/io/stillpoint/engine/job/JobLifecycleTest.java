@@ -91,8 +91,7 @@ class JobLifecycleTest {
   private JobRunner run(
       Duration lease, Function<Attempt, Step> step, Function<Problem, Step> stop) {
     JobRunner runner =
-        new JobRunner(
-            engine.jobs, new Kind(step, stop), new Scheduler(engine.clock, QUEUE, 1), lease);
+        engine.jobs.newRunner(new Kind(step, stop), new Scheduler(engine.clock, QUEUE, 1), lease);
     runners.add(runner);
     store.add(ID, Bytes.EMPTY);
     runner.wake();
@@ -104,7 +103,8 @@ class JobLifecycleTest {
   }
 
   private JobSummary summary() {
-    return new JobAdmin(engine.jobs).await(ID, job -> false);
+    return new JobAdmin(engine.backends, engine.deployment.metadata, engine.jobs)
+        .await(ID, job -> false);
   }
 
   private JobSummary awaitEnd() {

@@ -13,7 +13,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.engine.time.Scheduler;
@@ -127,10 +127,11 @@ class JobRunnerTest {
             return handlers.apply(job);
           }
         };
-    JobMonitor monitor = new JobMonitor(NameRegistry.on(directory, () -> "local"));
+    TestDeployment deployment = TestDeployment.on(directory, () -> "local");
+    JobMonitor monitor = new JobMonitor(backends, deployment.metadata);
     // These tests read the queue themselves, so the monitor need not poll.
     monitor.close();
-    return new JobRunner(monitor, kind, scheduler, lease);
+    return monitor.newRunner(kind, scheduler, lease);
   }
 
   private Job job(String id) {

@@ -54,20 +54,20 @@ final class SharedHomeMutants {
                 MOVE + "keepsTableThatIsCreatedDuringMove",
                 "COORD-11/lost")
             .edit(
-                "catalog/HomeMover.java",
-                "registry.locator().exclusively(TIMEOUT, () -> move(target));",
+                "deployment/HomeMover.java",
+                "homeLocator.exclusively(TIMEOUT, () -> move(target));",
                 "move(target);")
-            .edit("catalog/HomeMover.java", "registry.locator().doubt();", ""),
+            .edit("deployment/HomeMover.java", "homeLocator.doubt();", ""),
         Mutant.ofEngine(
                 "keeps using the old store after a reconnection",
                 MOVE + "serverThatWasCutOffFollowsMove",
                 "COORD-11/home")
-            .edit("catalog/NameRegistry.java", "locator.doubt();", "")
-            .edit("catalog/InstanceIdentities.java", "registry.locator().doubt()", "{}"),
+            .edit("deployment/HomeLocator.java", "doubt();", "")
+            .edit("deployment/InstanceVerifier.java", "homeLocator.doubt()", "{}"),
         Mutant.ofEngine(
                 "commits a move although another server uses the store",
                 MOVE + "serverThatStartsAbortsMove",
                 "COORD-11/refused")
-            .edit("catalog/HomeLocator.java", "marker.delete(store, deadline);", ""));
+            .edit("deployment/HomeLocator.java", "marker.delete(store, deadline);", ""));
   }
 }

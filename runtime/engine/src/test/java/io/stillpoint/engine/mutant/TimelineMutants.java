@@ -5,8 +5,8 @@ import java.util.List;
 
 /** Mutants that let a copy of a database serve, or overlook a rollback. */
 final class TimelineMutants {
-  private static final String TEST = "io.stillpoint.engine.catalog.TimelinesTest#";
-  private static final String CHECK = "catalog/TimelineCheck.java";
+  private static final String TEST = "io.stillpoint.engine.deployment.TimelinesTest#";
+  private static final String CHECK = "deployment/TimelineCheck.java";
 
   private TimelineMutants() {}
 

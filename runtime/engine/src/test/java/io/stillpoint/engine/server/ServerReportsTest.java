@@ -7,8 +7,8 @@ import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Status;
 import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.admin.Usage;
-import io.stillpoint.engine.catalog.ServerRegistry;
-import io.stillpoint.engine.catalog.ServerRegistry.Peer;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class ServerReportsTest {
   void marksSilentServerUnreachableAndForgetsItAfterOneDay() {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      ServerRegistry servers = engine.registry.servers();
+      ServerRegistry servers = engine.deployment.servers;
       Summary live = server("live", Duration.ZERO);
       for (Summary server :
           List.of(
@@ -52,7 +52,7 @@ class ServerReportsTest {
   void countsServerAsLiveWhileItReportsWhateverItsClockSays() {
     try (TestBackend backend = TestBackend.inMemory();
         TestEngine engine = TestEngine.on(backend)) {
-      ServerRegistry servers = engine.registry.servers();
+      ServerRegistry servers = engine.deployment.servers;
       for (int report = 0; report < 2; report++) {
         servers.put(
             ServerReports.toReport(server("late", Duration.ofHours(1)), Map.of()), deadline());

@@ -31,6 +31,7 @@ import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.testing.TestBackend;
@@ -92,12 +93,16 @@ class SnapshotAdminTest {
 
   @TempDir Path folder;
   private final BackendDirectory backends = new BackendDirectory(true);
-  private final NameRegistry registry = NameRegistry.on(backends, () -> "local");
+  private final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
+  private final NameRegistry registry = deployment.registry;
   private final SnapshotDirectory directory = new SnapshotDirectory(backends);
-  private final JobMonitor jobs = new JobMonitor(registry);
+  private final JobMonitor jobs = new JobMonitor(backends, deployment.metadata);
   private final SnapshotAdmin snapshots =
       new SnapshotAdmin(
-          backends, new SnapshotSource(backends, registry, directory), directory, jobs);
+          backends,
+          new SnapshotSource(backends, deployment.metadata, registry, directory),
+          directory,
+          jobs);
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private TestBackend backend;
 
@@ -378,7 +383,7 @@ class SnapshotAdminTest {
   @Test
   void listsExportAsJobThatCanBeCanceled() throws Exception {
     table("Numbers", 3000);
-    Jobs admin = new JobAdmin(jobs);
+    Jobs admin = new JobAdmin(backends, deployment.metadata, jobs);
     assertThrows(
         AdminException.class,
         () ->
@@ -515,6 +520,7 @@ class SnapshotAdminTest {
     Future<ExportSummary> export = startSlowExport();
     snapshots.close(awaitListed().id());
     assertInstanceOf(AdminException.Canceled.class, awaitFailure(export));
-    assertEquals(Stage.CANCELED, new JobAdmin(jobs).list().get(0).stage());
+    assertEquals(
+        Stage.CANCELED, new JobAdmin(backends, deployment.metadata, jobs).list().get(0).stage());
   }
 }

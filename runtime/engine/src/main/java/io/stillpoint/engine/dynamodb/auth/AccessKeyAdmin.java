@@ -4,7 +4,7 @@ import io.stillpoint.engine.admin.AccessKeys;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Servers;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.util.Arrays;
@@ -31,9 +31,9 @@ public final class AccessKeyAdmin implements AccessKeys {
   @Activate
   public AccessKeyAdmin(
       @Reference KeyRing ring, @Reference Servers servers, @Reference RecordSignatures signatures) {
-    this.signatures = signatures;
-    this.servers = servers;
     this.ring = ring;
+    this.servers = servers;
+    this.signatures = signatures;
   }
 
   @Override

@@ -6,9 +6,9 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ErrorType;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Creates and revokes access keys, and keeps a decrypted copy of them for requests.
  *
  * <p>The copy stays in use while the metadata store is unavailable. Methods that read the store
- * block for a few seconds at most, and fail as {@link NameRegistry} does. Thread-safe.
+ * block for a few seconds at most, and fail as {@link Metadata} does. Thread-safe.
  */
 @Component(service = KeyRing.class)
 public final class KeyRing {
@@ -88,9 +88,13 @@ public final class KeyRing {
 
   @Activate
   public KeyRing(
-      BundleContext context, @Reference NameRegistry registry, @Reference SettingsSource settings) {
+      BundleContext context,
+      @Reference Metadata metadata,
+      @Reference InstanceIdentities identities,
+      @Reference SettingsSource settings) {
     this(
-        registry,
+        metadata,
+        identities,
         new KeyFolder(
             Path.of(
                 Objects.requireNonNullElse(context.getProperty("stillpoint.data"), "."), "keys"),
@@ -99,10 +103,11 @@ public final class KeyRing {
             Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH)), System.getenv()));
   }
 
-  KeyRing(NameRegistry registry, KeyFolder folder, StartOptions options) {
+  KeyRing(
+      Metadata metadata, InstanceIdentities identities, KeyFolder folder, StartOptions options) {
     this.options = options;
-    rows = new KeyRows(registry);
-    signatures = new SignatureRows(new Metadata(registry));
+    rows = new KeyRows(metadata, identities);
+    signatures = new SignatureRows(metadata, identities);
     this.folder = folder;
     rotation = new MasterKeyRotation(rows, signatures, folder);
   }

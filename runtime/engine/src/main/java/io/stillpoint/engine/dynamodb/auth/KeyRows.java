@@ -5,18 +5,19 @@ import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads and writes access keys in the metadata store. Fails as {@link NameRegistry} does. */
-record KeyRows(NameRegistry registry) {
+/** Reads and writes access keys in the metadata store. Fails as {@link Metadata} does. */
+record KeyRows(Metadata metadata, InstanceIdentities identities) {
   static final String COLLECTION = "key";
   private static final int PAGE_SIZE = 1_000;
 
   List<VersionedRow> list(Deadline deadline) {
     List<VersionedRow> rows = new ArrayList<>();
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       List<VersionedRow> page;
       do {
         String after = rows.isEmpty() ? "" : rows.get(rows.size() - 1).key();
@@ -25,14 +26,14 @@ record KeyRows(NameRegistry registry) {
       } while (page.size() == PAGE_SIZE);
     }
     if (!rows.isEmpty()) {
-      registry.identities().markUsed(registry.home(), deadline);
+      identities.markUsed(metadata.home(), deadline);
     }
     return rows;
   }
 
   /** Writes a key if its row still has the key's revision. */
   void put(StoredKey key, Deadline deadline) {
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       VersionedKeyValueStore store = lease.service().keyValues();
       if (key.revision() == 0) {
         store.create(COLLECTION, key.name(), key.encode(), deadline);

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.dynamodb.auth;
 
-import io.stillpoint.engine.catalog.RecordSigner;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.RecordSigner;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.protocol.error.ServiceException;
 import java.util.List;
 import java.util.Map;

@@ -4,16 +4,17 @@ import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
-import io.stillpoint.engine.catalog.Metadata;
-import io.stillpoint.engine.catalog.SensitiveRecord;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.job.transfer.TableData;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the signatures of records. Blocks, and fails as {@link Metadata} does. */
-record SignatureRows(Metadata metadata) {
+record SignatureRows(Metadata metadata, InstanceIdentities identities) {
   static final String COLLECTION = "signature";
 
   List<StoredSignature> list() {
@@ -66,6 +67,6 @@ record SignatureRows(Metadata metadata) {
   }
 
   private String cluster() {
-    return metadata.registry().identities().clusterId(TableData.defaultDeadline());
+    return identities.clusterId(TableData.defaultDeadline());
   }
 }

@@ -9,12 +9,13 @@ import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.quota.RateLimit.Report;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the servers' reports on their rate limits through the metadata store, in one row per
- * server. Blocks, and fails as {@link NameRegistry} does. Not thread-safe.
+ * server. Blocks, and fails as {@link Metadata} does. Not thread-safe.
  */
 final class DemandExchange {
   private static final String COLLECTION = "demand";
@@ -50,7 +51,8 @@ final class DemandExchange {
           "demand report",
           fields -> fields.required("limits", mapOf(objectOf(REPORT)), reports -> reports));
 
-  private final NameRegistry registry;
+  private final EngineClock clock;
+  private final Metadata metadata;
   private final String id = UUID.randomUUID().toString();
 
   /** When the row of each other server expires, unless it changes. */
@@ -58,14 +60,15 @@ final class DemandExchange {
 
   private record RowVersion(String key, long revision) {}
 
-  DemandExchange(NameRegistry registry) {
-    this.registry = registry;
+  DemandExchange(EngineClock clock, Metadata metadata) {
+    this.clock = clock;
+    this.metadata = metadata;
   }
 
   /** Publishes this server's reports, and returns those of the others. Both are keyed by limit. */
   Map<String, List<Report>> exchange(Map<String, Report> own) {
     Deadline deadline = Deadline.after(TIMEOUT);
-    try (Lease<CoordinationStore> lease = registry.lease()) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
       VersionedKeyValueStore store = lease.service().keyValues();
       List<VersionedRow> rows = store.list(COLLECTION, "", MAX_SERVERS, deadline);
       VersionedRow ownRow = rows.stream().filter(this::isOwn).findAny().orElse(null);
@@ -89,7 +92,7 @@ final class DemandExchange {
     List<VersionedRow> live = new ArrayList<>();
     for (VersionedRow row : rows) {
       RowVersion version = new RowVersion(row.key(), row.revision());
-      Countdown expiry = previous.getOrDefault(version, registry.clock().after(MAX_SILENCE));
+      Countdown expiry = previous.getOrDefault(version, clock.after(MAX_SILENCE));
       expiries.put(version, expiry);
       if (expiry.hasPassed()) {
         store.delete(COLLECTION, row.key(), row.revision(), deadline);

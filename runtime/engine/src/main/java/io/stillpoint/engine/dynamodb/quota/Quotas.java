@@ -6,9 +6,11 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.Call;
 import io.stillpoint.engine.dynamodb.quota.RateLimit.Report;
 import io.stillpoint.engine.request.Request;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.Throughput;
@@ -37,6 +39,8 @@ public final class Quotas {
   private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(2);
   private static final int BODY_BYTES_PER_REQUEST = 1 << 20;
 
+  private final EngineClock clock;
+  private final Metadata metadata;
   private final SettingsSource settings;
   private final TableDirectory tables;
   private final DemandExchange exchange;
@@ -44,10 +48,13 @@ public final class Quotas {
   private final Map<TableId, TableHandle> throttled = new ConcurrentHashMap<>();
   private volatile Map<String, List<Report>> otherServers = Map.of();
 
-  public Quotas(SettingsSource settings, TableDirectory tables) {
+  public Quotas(
+      EngineClock clock, Metadata metadata, SettingsSource settings, TableDirectory tables) {
+    this.clock = clock;
+    this.metadata = metadata;
     this.settings = settings;
     this.tables = tables;
-    exchange = new DemandExchange(tables.registry());
+    exchange = new DemandExchange(clock, metadata);
   }
 
   /** Counts a request toward its account's rate, or returns false if that is exceeded. */
@@ -155,11 +162,7 @@ public final class Quotas {
         .computeIfAbsent(
             name,
             key ->
-                new RateLimit(
-                    tables.registry().clock(),
-                    rate,
-                    burstSeconds,
-                    otherServers.getOrDefault(key, List.of())))
+                new RateLimit(clock, rate, burstSeconds, otherServers.getOrDefault(key, List.of())))
         .resize(rate, burstSeconds);
   }
 
@@ -179,7 +182,7 @@ public final class Quotas {
       if (!settings.current().quotas().limitsRates()) {
         limits.clear();
         otherServers = Map.of();
-      } else if (tables.registry().isShared()) {
+      } else if (metadata.isShared()) {
         otherServers = exchange.exchange(own);
         limits.forEach(
             (name, limit) -> limit.shareWith(otherServers.getOrDefault(name, List.of())));

@@ -5,10 +5,10 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -34,10 +34,11 @@ final class CatalogPrefetch {
   private record Location(String instance, TableId table) {}
 
   /** Reads the instances of the given tables, skipping any that fail. Blocks. */
-  CatalogPrefetch(NameRegistry registry, List<TableRegistration> rows) {
-    definitions = registry.definitions();
+  CatalogPrefetch(
+      BackendDirectory backends, DefinitionCache definitions, List<TableRegistration> rows) {
+    this.definitions = definitions;
     for (String instance : rows.stream().map(TableRegistration::instance).distinct().toList()) {
-      try (Lease<StorageEngine> lease = registry.backends().lease(instance)) {
+      try (Lease<StorageEngine> lease = backends.lease(instance)) {
         lease
             .service()
             .tables(Deadline.after(TIMEOUT))

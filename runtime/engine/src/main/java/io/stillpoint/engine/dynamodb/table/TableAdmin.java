@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
@@ -20,6 +21,7 @@ import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.TableFinder;
 import io.stillpoint.engine.table.recovery.Inventory;
@@ -62,26 +64,33 @@ public final class TableAdmin implements Tables {
 
   private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(30);
 
+  private final Metadata metadata;
   private final NameRegistry registry;
+  private final DefinitionCache definitions;
+  private final Inventory inventory;
   private final TableOperations operations;
-  private final TableFinder finder;
   private final ControlPlane control;
   private final BackendDirectory backends;
-  private final Inventory inventory;
+  private final TableFinder finder;
   private final TableLocator locator;
 
   @Activate
   public TableAdmin(
+      @Reference Metadata metadata,
       @Reference NameRegistry registry,
+      @Reference DefinitionCache definitions,
+      @Reference Inventory inventory,
       @Reference TableDirectory tables,
       @Reference TableOperations operations,
       @Reference ControlPlane control,
       @Reference BackendDirectory backends) {
+    this.metadata = metadata;
     this.registry = registry;
+    this.definitions = definitions;
+    this.inventory = inventory;
     this.operations = operations;
     this.control = control;
     this.backends = backends;
-    this.inventory = new Inventory(backends, registry);
     this.locator = tables.locator();
     this.finder = new TableFinder(registry, tables, control.lifecycle());
   }
@@ -125,7 +134,7 @@ public final class TableAdmin implements Tables {
   private List<TableSummary> summarize(
       List<TableRegistration> rows, Function<TableInfo, Optional<TableSizes.Sizes>> measure) {
     CatalogPrefetch prefetch =
-        new CatalogPrefetch(registry, rows.size() < MANY_TABLES ? List.of() : rows);
+        new CatalogPrefetch(backends, definitions, rows.size() < MANY_TABLES ? List.of() : rows);
     Map<String, String> timedOut = new HashMap<>();
     return rows.stream().map(row -> summary(row, prefetch, measure, timedOut)).toList();
   }
@@ -300,7 +309,7 @@ public final class TableAdmin implements Tables {
     } catch (ServiceException | StorageException e) {
       rows.add(
           new OrphanSummary(
-              registry.home(), "", OptionalLong.empty(), Optional.of(Throwables.message(e))));
+              metadata.home(), "", OptionalLong.empty(), Optional.of(Throwables.message(e))));
     }
     return rows.stream().distinct().sorted(Comparator.comparing(OrphanSummary::instance)).toList();
   }

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
@@ -15,6 +16,7 @@ import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.catalog.UpdateRule;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
@@ -77,7 +79,9 @@ public final class TableOperations {
   private static final int LIST_PAGE_SIZE = 101;
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final NameRegistry registry;
+  private final PlacementRules placementRules;
   private final ControlPlane control;
   private final SettingsSource settings;
   private final EngineClock clock;
@@ -86,10 +90,14 @@ public final class TableOperations {
   @Activate
   public TableOperations(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
       @Reference NameRegistry registry,
+      @Reference PlacementRules placementRules,
       @Reference TableDirectory tables,
       @Reference ControlPlane control,
       @Reference SettingsSource settings) {
+    this.metadata = metadata;
+    this.placementRules = placementRules;
 
     this.backends = backends;
     this.registry = registry;
@@ -216,7 +224,7 @@ public final class TableOperations {
               + remedy
               + ", or start the instance.");
     }
-    registry
+    placementRules
         .placementProblem(instance, deadline)
         .ifPresent(
             problem -> {
@@ -342,7 +350,7 @@ public final class TableOperations {
       case DELETING -> {
         // A database restore can bring back a sealed table without its intent.
         if (table.definition().status() != TableStatus.DELETING
-            || new TableIntents(registry).isActive(table.definition().id(), deadline)) {
+            || new TableIntents(metadata).isActive(table.definition().id(), deadline)) {
           return description("TableDescription", table, sizes(table));
         }
       }

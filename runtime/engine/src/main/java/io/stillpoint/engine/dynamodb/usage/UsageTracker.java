@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class UsageTracker implements Usage {
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private final TableDirectory directory;
   private final EngineClock clock;
+  private final TableDirectory directory;
   private final CounterSet tables = new CounterSet();
   private final CounterSet accounts = new CounterSet();
   private final CounterSet accessKeys = new CounterSet();
@@ -42,9 +42,9 @@ public final class UsageTracker implements Usage {
   private volatile Period previous;
   private volatile Period current;
 
-  public UsageTracker(TableDirectory directory) {
+  public UsageTracker(EngineClock clock, TableDirectory directory) {
+    this.clock = clock;
     this.directory = directory;
-    clock = directory.registry().clock();
     previous = new Period(clock.nanoTime(), new KeySample());
     current = new Period(clock.nanoTime(), new KeySample());
   }

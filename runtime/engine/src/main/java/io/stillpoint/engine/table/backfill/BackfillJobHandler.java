@@ -21,13 +21,13 @@ import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.backend.JobBudget;
 import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.Metadata;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.Watermark;
@@ -56,6 +56,7 @@ final class BackfillJobHandler implements JobHandler {
   private static final Duration THROTTLE_DELAY = Duration.ofMillis(20);
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final TableDirectory tables;
   private final TableSizes sizes;
   private final Payload payload;
@@ -132,15 +133,17 @@ final class BackfillJobHandler implements JobHandler {
    */
   BackfillJobHandler(
       BackendDirectory backends,
+      Metadata metadata,
       TableDirectory tables,
       TableSizes sizes,
       Payload payload,
       Bytes progress) {
+    this.metadata = metadata;
 
     this.backends = backends;
     this.tables = tables;
-    this.payload = payload;
     this.sizes = sizes;
+    this.payload = payload;
     claim =
         backends.budget().claim(Category.TRANSFER, () -> "backfill of " + payload.names().table());
 
@@ -223,7 +226,7 @@ final class BackfillJobHandler implements JobHandler {
 
   private boolean isAlone() {
     return !backends.isShared(payload.instance())
-        || !new Metadata(tables.registry()).call(CoordinationStore::hasOtherServers);
+        || !metadata.call(CoordinationStore::hasOtherServers);
   }
 
   /** Has the table measured in the background. A later step picks up the result. */

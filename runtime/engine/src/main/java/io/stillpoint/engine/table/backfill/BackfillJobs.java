@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.PollerStatus;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
@@ -37,6 +38,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   public static final Duration LEASE = Duration.ofSeconds(20);
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final TableDirectory tables;
 
   private final TableSizes sizes;
@@ -51,10 +53,12 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
 
   public BackfillJobs(
       BackendDirectory backends,
+      Metadata metadata,
       TableDirectory tables,
       TableSizes sizes,
       JobMonitor monitor,
       Duration lease) {
+    this.metadata = metadata;
 
     this.backends = backends;
     this.tables = tables;
@@ -62,8 +66,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
     this.sizes = sizes;
     this.monitor = monitor;
     this.runner =
-        new JobRunner(
-            monitor,
+        monitor.newRunner(
             this,
             new Scheduler(backends.clock(), "index-build", Threads.forBackgroundWork()),
             lease);
@@ -128,7 +131,7 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new BackfillJobHandler(
-        backends, tables, sizes, Payload.decode(job.payload()), job.progress());
+        backends, metadata, tables, sizes, Payload.decode(job.payload()), job.progress());
   }
 
   @Override

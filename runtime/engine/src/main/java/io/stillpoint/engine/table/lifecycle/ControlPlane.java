@@ -6,14 +6,21 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.catalog.InstanceIdentities;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
+import io.stillpoint.engine.deployment.InstanceVerifier;
+import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.TableWatcher;
 import io.stillpoint.engine.table.backfill.BackfillJobs;
+import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.RestoreMonitor;
 import io.stillpoint.engine.table.recovery.TimelineMonitor;
 import io.stillpoint.engine.table.ttl.ExpiryService;
@@ -60,7 +67,7 @@ public final class ControlPlane implements AutoCloseable {
   private static final int SIZE_THREADS = 3;
 
   private final BackendDirectory backends;
-  private final InstanceIdentities identities;
+  private final InstanceVerifier verifier;
   private final EngineClock clock;
   private final Scheduler passes;
   private final Scheduler workers;
@@ -78,7 +85,7 @@ public final class ControlPlane implements AutoCloseable {
   private final TableSizes sizes;
   private final ChangeLogs changeLogs;
   private final RestoreMonitor restores;
-  private final TimelineMonitor timelines;
+  private final TimelineMonitor timelineMonitor;
   private final Consumer<String> listener = this::onInstanceChanged;
   private final ReconcilerStats stats = new ReconcilerStats();
   private final AtomicBoolean passRequested = new AtomicBoolean();
@@ -100,43 +107,65 @@ public final class ControlPlane implements AutoCloseable {
   @Activate
   public ControlPlane(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference InstanceVerifier verifier,
+      @Reference ServerRegistry servers,
+      @Reference Timelines timelines,
+      @Reference KnownTimelines knownTimelines,
       @Reference NameRegistry registry,
+      @Reference DefinitionCache definitions,
+      @Reference PlacementRules placementRules,
+      @Reference Inventory inventory,
       @Reference TableDirectory tables,
       @Reference JobMonitor jobs) {
     this(
         backends,
+        metadata,
+        verifier,
+        servers,
+        timelines,
+        knownTimelines,
         registry,
+        definitions,
+        inventory,
         tables,
         jobs,
-        new TableLifecycle(backends, registry, tables),
+        new TableLifecycle(backends, metadata, registry, placementRules, tables),
         BackfillJobs.LEASE);
   }
 
   ControlPlane(
       BackendDirectory backends,
+      Metadata metadata,
+      InstanceVerifier verifier,
+      ServerRegistry servers,
+      Timelines timelines,
+      KnownTimelines knownTimelines,
       NameRegistry registry,
+      DefinitionCache definitions,
+      Inventory inventory,
       TableDirectory tables,
       JobMonitor jobs,
       TableLifecycle lifecycle,
       Duration lease) {
     this.backends = backends;
-    this.identities = registry.identities();
+    this.verifier = verifier;
     this.clock = backends.clock();
     this.passes = new Scheduler(clock, "control", 1);
     this.workers = new Scheduler(clock, "control-work", WORKER_THREADS);
     this.measurements = new Scheduler(clock, "measure", SIZE_THREADS);
     this.lifecycle = lifecycle;
     this.sizes = new TableSizes(backends, measurements);
-    this.backfills = new BackfillJobs(backends, tables, sizes, jobs, lease);
-    this.watcher = new TableWatcher(backends, tables);
-    this.expiry = new ExpiryService(backends, tables, watcher, jobs);
+    this.backfills = new BackfillJobs(backends, metadata, tables, sizes, jobs, lease);
+    this.watcher = new TableWatcher(backends, knownTimelines, definitions, tables);
+    this.expiry = new ExpiryService(backends, servers, tables, watcher, jobs);
     this.transitions =
         new TransitionScheduler(
-            backends, tables, backfills, watcher, workers, lifecycle.listeners());
+            backends, definitions, tables, backfills, watcher, workers, lifecycle.listeners());
     this.changeLogs = new ChangeLogs(backends, tables, watcher);
 
-    this.restores = new RestoreMonitor(backends, registry, tables);
-    this.timelines = new TimelineMonitor(backends, registry.timelines());
+    this.restores = new RestoreMonitor(backends, metadata, registry, inventory, tables);
+    this.timelineMonitor = new TimelineMonitor(backends, timelines);
     lifecycle.onDeferred(() -> wake("table"));
     lifecycle.onStored(transitions::watch);
     backends.services().addListener(listener);
@@ -183,7 +212,7 @@ public final class ControlPlane implements AutoCloseable {
     restores.close();
     backfills.close();
     expiry.close();
-    timelines.close();
+    timelineMonitor.close();
   }
 
   private void onInstanceChanged(String instance) {
@@ -232,7 +261,7 @@ public final class ControlPlane implements AutoCloseable {
 
   private void refreshIdentities() {
     try {
-      identities.refresh(Deadline.after(TIMEOUT));
+      verifier.refresh(Deadline.after(TIMEOUT));
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot read which instances hold tables: {}", e.getMessage());
     }
@@ -296,7 +325,7 @@ public final class ControlPlane implements AutoCloseable {
       if (lease == null) {
         return;
       }
-      identities.admit(lease, Deadline.after(TIMEOUT));
+      verifier.admit(lease, Deadline.after(TIMEOUT));
       if (backends.admission().isAdmitted(instance)) {
         workers.schedule(this::refreshIdentities, Duration.ZERO);
       } else {

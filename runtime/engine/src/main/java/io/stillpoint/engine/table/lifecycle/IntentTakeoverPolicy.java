@@ -1,7 +1,8 @@
 package io.stillpoint.engine.table.lifecycle;
 
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,7 +22,8 @@ final class IntentTakeoverPolicy {
   /** Twice the request timeout. */
   static final Duration DEFAULT_DELAY = Duration.ofSeconds(10);
 
-  private final NameRegistry registry;
+  private final EngineClock clock;
+  private final Metadata metadata;
   private final Duration takeoverDelay;
 
   /** Keys of intents started here. A key stays until restart if another server completes it. */
@@ -30,8 +32,9 @@ final class IntentTakeoverPolicy {
   /** When this server first saw each remote intent, by key. */
   private final Map<String, Long> firstSeenNanos = new ConcurrentHashMap<>();
 
-  IntentTakeoverPolicy(NameRegistry registry, Duration takeoverDelay) {
-    this.registry = registry;
+  IntentTakeoverPolicy(EngineClock clock, Metadata metadata, Duration takeoverDelay) {
+    this.clock = clock;
+    this.metadata = metadata;
     this.takeoverDelay = takeoverDelay;
   }
 
@@ -48,10 +51,10 @@ final class IntentTakeoverPolicy {
    * the intent or the metadata store is not shared.
    */
   Duration remainingDelay(TableIntent intent) {
-    if (localIntents.contains(intent.key()) || !registry.isShared()) {
+    if (localIntents.contains(intent.key()) || !metadata.isShared()) {
       return Duration.ZERO;
     }
-    long now = registry.clock().nanoTime();
+    long now = clock.nanoTime();
     long ageNanos = now - firstSeenNanos.computeIfAbsent(intent.key(), key -> now);
     Duration remainingDelay = takeoverDelay.minusNanos(ageNanos);
     return remainingDelay.isNegative() ? Duration.ZERO : remainingDelay;

@@ -3,10 +3,11 @@ package io.stillpoint.engine.table.lifecycle;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.hook.StepListener;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class IntentTracker {
   private static final Logger LOG = LoggerFactory.getLogger(IntentTracker.class);
 
-  private final NameRegistry registry;
+  private final Metadata metadata;
   private final TableIntents intents;
   private final IntentTakeoverPolicy takeover;
   private final StepListener<TableLifecycle.Step> onStep;
@@ -46,11 +47,14 @@ final class IntentTracker {
   private volatile BiConsumer<String, StoredTable> storedListener = (instance, table) -> {};
 
   IntentTracker(
-      NameRegistry registry, StepListener<TableLifecycle.Step> onStep, Duration takeoverDelay) {
-    this.slow = new SlowWork<>(registry.clock());
-    this.registry = registry;
-    this.intents = new TableIntents(registry);
-    this.takeover = new IntentTakeoverPolicy(registry, takeoverDelay);
+      EngineClock clock,
+      Metadata metadata,
+      StepListener<TableLifecycle.Step> onStep,
+      Duration takeoverDelay) {
+    this.metadata = metadata;
+    this.slow = new SlowWork<>(clock);
+    this.intents = new TableIntents(metadata);
+    this.takeover = new IntentTakeoverPolicy(clock, metadata, takeoverDelay);
     this.onStep = onStep;
   }
 
@@ -192,7 +196,7 @@ final class IntentTracker {
     } catch (StorageException | ServiceException e) {
       deferToPoller();
       throw TableErrors.outcomeUnknown(
-          intent.operation(), intent.definition().name(), registry.home(), Throwables.message(e));
+          intent.operation(), intent.definition().name(), metadata.home(), Throwables.message(e));
     }
   }
 

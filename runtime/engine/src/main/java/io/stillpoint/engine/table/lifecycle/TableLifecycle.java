@@ -7,12 +7,14 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.engine.changelog.DeletedStreams;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ErrorType;
@@ -56,6 +58,7 @@ public final class TableLifecycle {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final NameRegistry registry;
+  private final PlacementRules placementRules;
 
   private final EngineClock clock;
   private final IntentTracker intents;
@@ -67,8 +70,20 @@ public final class TableLifecycle {
   private final Object limitedCreation = new Object();
   private volatile ToLongFunction<String> maxTables = account -> 0;
 
-  public TableLifecycle(BackendDirectory backends, NameRegistry registry, TableDirectory tables) {
-    this(backends, registry, tables, StepListener.none(), IntentTakeoverPolicy.DEFAULT_DELAY);
+  public TableLifecycle(
+      BackendDirectory backends,
+      Metadata metadata,
+      NameRegistry registry,
+      PlacementRules placementRules,
+      TableDirectory tables) {
+    this(
+        backends,
+        metadata,
+        registry,
+        placementRules,
+        tables,
+        StepListener.none(),
+        IntentTakeoverPolicy.DEFAULT_DELAY);
   }
 
   /**
@@ -79,15 +94,18 @@ public final class TableLifecycle {
    */
   TableLifecycle(
       BackendDirectory backends,
+      Metadata metadata,
       NameRegistry registry,
+      PlacementRules placementRules,
       TableDirectory tables,
       StepListener<Step> onStep,
       Duration takeoverDelay) {
     this.registry = registry;
+    this.placementRules = placementRules;
 
     this.clock = backends.clock();
-    this.intents = new IntentTracker(registry, onStep, takeoverDelay);
-    this.deletedStreams = new DeletedStreams(backends, registry);
+    this.intents = new IntentTracker(backends.clock(), metadata, onStep, takeoverDelay);
+    this.deletedStreams = new DeletedStreams(backends, metadata);
     this.deletion =
         new TableDeletion(backends, registry, tables, intents, deletedStreams, listeners);
     this.creation = new TableCreation(backends, registry, intents, deletion);
@@ -147,7 +165,7 @@ public final class TableLifecycle {
     if (registry.find(definition.account(), definition.name(), deadline).isPresent()) {
       throw TableErrors.exists(definition.name());
     }
-    registry.prepareForTable(instance, deadline);
+    placementRules.prepareForTable(instance, deadline);
     long limit = maxTables.applyAsLong(definition.account());
     if (limit == 0) {
       creation.create(definition, instance, deadline);

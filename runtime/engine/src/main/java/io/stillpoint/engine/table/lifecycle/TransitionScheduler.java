@@ -9,6 +9,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.job.TableWatcher;
@@ -41,6 +42,7 @@ public final class TransitionScheduler {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final BackendDirectory backends;
+  private final DefinitionCache definitions;
   private final TableDirectory tables;
   private final BackfillJobs backfills;
   private final TableWatcher watcher;
@@ -69,12 +71,14 @@ public final class TransitionScheduler {
 
   TransitionScheduler(
       BackendDirectory backends,
+      DefinitionCache definitions,
       TableDirectory tables,
       BackfillJobs backfills,
       TableWatcher watcher,
       Scheduler scheduler,
       TableListener listener) {
     this.backends = backends;
+    this.definitions = definitions;
     this.tables = tables;
     this.backfills = backfills;
     this.watcher = watcher;
@@ -133,12 +137,7 @@ public final class TransitionScheduler {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
       stored = lease.service().tables(Deadline.after(TIMEOUT));
     }
-    tables
-        .registry()
-        .definitions()
-        .decodeAll(instance, stored)
-        .values()
-        .forEach(this::scheduleWork);
+    definitions.decodeAll(instance, stored).values().forEach(this::scheduleWork);
   }
 
   private void schedule(String instance, TableId table, Duration delay) {

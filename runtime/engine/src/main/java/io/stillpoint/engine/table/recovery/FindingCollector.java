@@ -9,8 +9,7 @@ import io.stillpoint.engine.admin.RecoveryPlanner;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Verdict;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.Timelines;
+import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
@@ -42,14 +41,14 @@ public final class FindingCollector implements RecoveryPlanner {
   @Activate
   public FindingCollector(
       @Reference BackendDirectory backends,
-      @Reference NameRegistry registry,
+      @Reference Timelines timelines,
       @Reference(
               service = FindingSource.class,
               cardinality = ReferenceCardinality.MULTIPLE,
               policyOption = ReferencePolicyOption.GREEDY)
           List<FindingSource> sources) {
     this.backends = backends;
-    this.timelines = registry.timelines();
+    this.timelines = timelines;
     // The order of registration differs between servers, but a plan's code must not.
     this.sources =
         sources.stream()

@@ -8,6 +8,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.catalog.DefinitionCache;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.SwapRecord;
@@ -16,6 +17,7 @@ import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,13 +31,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Compares every instance's tables with the name registry. Changes nothing. Methods block, and fail
- * like those of {@link NameRegistry} if the metadata store is unavailable. Thread-safe.
+ * like those of {@link Metadata} if the metadata store is unavailable. Thread-safe.
  */
+@Component(service = Inventory.class)
 public final class Inventory {
   private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
 
@@ -46,11 +52,20 @@ public final class Inventory {
   private static final int MAX_READS = 6;
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final NameRegistry registry;
+  private final DefinitionCache definitions;
 
-  public Inventory(BackendDirectory backends, NameRegistry registry) {
+  @Activate
+  public Inventory(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference NameRegistry registry,
+      @Reference DefinitionCache definitions) {
     this.backends = backends;
+    this.metadata = metadata;
     this.registry = registry;
+    this.definitions = definitions;
   }
 
   /**
@@ -95,9 +110,9 @@ public final class Inventory {
         (addCopies(instance.name(), copies) ? reachable : unreachable).add(instance.name());
       }
     }
-    List<TableIntent> intents = new TableIntents(registry).active(defaultDeadline());
+    List<TableIntent> intents = new TableIntents(metadata).active(defaultDeadline());
     Map<TableId, TableCopies.OpenSwap> swaps = new HashMap<>();
-    for (SwapRecord record : new SwapRecords(registry).listOpen()) {
+    for (SwapRecord record : new SwapRecords(metadata).listOpen()) {
       for (Member member : record.members()) {
         Set<String> instances = Set.of(member.source(), member.target());
         swaps.put(member.table(), new TableCopies.OpenSwap(instances, !record.state().isSettled()));
@@ -119,7 +134,7 @@ public final class Inventory {
   private boolean addCopies(String instance, Map<TableId, List<LocatedTable>> copies) {
     try {
       backends.unleased(instance).tables(Deadline.after(INSTANCE_TIMEOUT)).stream()
-          .map(stored -> registry.definitions().decode(instance, stored))
+          .map(stored -> definitions.decode(instance, stored))
           .filter(copy -> copy.isLive() || copy.isSealed())
           .forEach(
               copy ->

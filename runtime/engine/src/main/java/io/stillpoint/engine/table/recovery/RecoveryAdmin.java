@@ -9,9 +9,12 @@ import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
 import io.stillpoint.format.table.TableSwap.Role;
@@ -39,19 +42,32 @@ public final class RecoveryAdmin implements Recovery {
   private static final Duration ADMISSION_POLL_INTERVAL = Duration.ofMillis(10);
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final ServerRegistry servers;
+  private final Timelines timelines;
   private final NameRegistry registry;
-  private final TableDirectory tables;
+  private final PlacementRules placementRules;
   private final Inventory inventory;
+  private final TableDirectory tables;
 
   @Activate
   public RecoveryAdmin(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference ServerRegistry servers,
+      @Reference Timelines timelines,
       @Reference NameRegistry registry,
+      @Reference PlacementRules placementRules,
+      @Reference Inventory inventory,
       @Reference TableDirectory tables) {
     this.backends = backends;
+    this.metadata = metadata;
+    this.servers = servers;
+    this.timelines = timelines;
     this.registry = registry;
+    this.placementRules = placementRules;
+    this.inventory = inventory;
     this.tables = tables;
-    inventory = new Inventory(backends, registry);
   }
 
   @Override
@@ -65,17 +81,17 @@ public final class RecoveryAdmin implements Recovery {
           }
           // Also fails if the instance is not serving.
           backends.lease(instance).close();
-          if (registry.timelines().unacknowledgedRollback(instance).isEmpty()) {
+          if (timelines.unacknowledgedRollback(instance).isEmpty()) {
             return Acceptance.UNCHANGED;
           }
-          registry.timelines().acknowledge(instance, defaultDeadline());
+          timelines.acknowledge(instance, defaultDeadline());
           return Acceptance.ACKNOWLEDGED;
         });
   }
 
   private void choose(String instance, boolean discardWrites) {
     // The store of a refused home is a copy too, and says nothing about the other servers.
-    if (!registry.isHome(instance) && servedOnlyElsewhere().containsKey(instance)) {
+    if (!metadata.isHome(instance) && servedOnlyElsewhere().containsKey(instance)) {
       throw new AdminException(
           ("Another server serves '%s' from its registered database (see server:list). Correct this"
                   + " server's files in etc/. To abandon that database instead, first stop the"
@@ -86,7 +102,7 @@ public final class RecoveryAdmin implements Recovery {
           "The database of '%s' may lack acknowledged writes. Add --discard-writes to serve it anyway."
               .formatted(instance));
     }
-    registry.timelines().choose(instance, defaultDeadline());
+    timelines.choose(instance, defaultDeadline());
     if (!Wait.until(
         defaultDeadline(), ADMISSION_POLL_INTERVAL, () -> backends.isServing(instance))) {
       throw new AdminException(
@@ -97,13 +113,13 @@ public final class RecoveryAdmin implements Recovery {
 
   /** Returns the instances that this server cannot check, each with a server that can. */
   private Map<String, String> servedOnlyElsewhere() {
-    Map<String, String> servers = new TreeMap<>();
-    for (ServerRegistry.Report server : registry.servers().running(defaultDeadline())) {
+    Map<String, String> elsewhere = new TreeMap<>();
+    for (ServerRegistry.Report server : servers.running(defaultDeadline())) {
       server.serving().stream()
           .filter(instance -> !backends.isServing(instance))
-          .forEach(instance -> servers.put(instance, server.id()));
+          .forEach(instance -> elsewhere.put(instance, server.id()));
     }
-    return servers;
+    return elsewhere;
   }
 
   /** Returns why this server must not decide about copies, or empty if it may. */
@@ -269,7 +285,7 @@ public final class RecoveryAdmin implements Recovery {
         STATUS_COMMAND,
         () -> {
           Optional<String> problem =
-              registry
+              placementRules
                   .privateInstanceProblem(instance, defaultDeadline())
                   .map(reason -> reason + " Stop the other servers first.")
                   .or(this::blindSpot);

@@ -8,6 +8,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
@@ -30,7 +31,9 @@ public final class RestoreMonitor implements AutoCloseable {
   private static final int REFRESHES_PER_ROUTE_AGE = 3;
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final NameRegistry registry;
+  private final Inventory inventory;
   private final TableDirectory tables;
   private final AtomicBoolean woken = new AtomicBoolean();
 
@@ -40,9 +43,16 @@ public final class RestoreMonitor implements AutoCloseable {
   private final Scheduler audits;
 
   /** Starts the monitor without accessing a database. */
-  public RestoreMonitor(BackendDirectory backends, NameRegistry registry, TableDirectory tables) {
+  public RestoreMonitor(
+      BackendDirectory backends,
+      Metadata metadata,
+      NameRegistry registry,
+      Inventory inventory,
+      TableDirectory tables) {
     this.backends = backends;
+    this.metadata = metadata;
     this.registry = registry;
+    this.inventory = inventory;
     this.tables = tables;
     routes = new Scheduler(backends.clock(), "routes", 1);
     audits = new Scheduler(backends.clock(), "audit", 1);
@@ -72,8 +82,7 @@ public final class RestoreMonitor implements AutoCloseable {
   private void audit() {
     woken.set(false);
     for (TableCopies table :
-        new Inventory(backends, registry)
-            .find(found -> found.disagrees() || hasOutdatedRoute(found))) {
+        inventory.find(found -> found.disagrees() || hasOutdatedRoute(found))) {
       TableRegistration row = table.registration();
       if (row == null) {
         continue;
@@ -115,7 +124,7 @@ public final class RestoreMonitor implements AutoCloseable {
     return table.copies().isEmpty()
         && table.swap() == null
         && table.unreachable().isEmpty()
-        && !registry.isShared()
+        && !metadata.isShared()
         && backends.instances().stream()
             .filter(instance -> instance.name().equals(table.requireRegistration().instance()))
             .anyMatch(instance -> instance.isServing() && !instance.properties().durable());

@@ -4,7 +4,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
-import io.stillpoint.engine.catalog.Timelines;
+import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.engine.time.InstanceScheduler;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;

@@ -12,11 +12,13 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.hook.StepListener;
@@ -49,21 +51,23 @@ public final class SwapAdmin implements Swaps {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final SwapContext context;
   private final SettingsSource settings;
   private final JobMonitor monitor;
+  private final SwapContext context;
 
   private final SwapJobs jobs;
 
   @Activate
   public SwapAdmin(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
       @Reference NameRegistry registry,
+      @Reference PlacementRules placementRules,
       @Reference TableDirectory tables,
       @Reference SettingsSource settings,
       @Reference JobMonitor monitor) {
     this(
-        new SwapContext(backends, registry, tables, StepListener.none()),
+        new SwapContext(backends, metadata, registry, placementRules, tables, StepListener.none()),
         settings,
         monitor,
         SwapJobs.LEASE);
@@ -71,9 +75,9 @@ public final class SwapAdmin implements Swaps {
 
   private SwapAdmin(
       SwapContext context, SettingsSource settings, JobMonitor monitor, Duration lease) {
-    this.context = context;
     this.settings = settings;
     this.monitor = monitor;
+    this.context = context;
 
     jobs = new SwapJobs(context, monitor, lease);
   }

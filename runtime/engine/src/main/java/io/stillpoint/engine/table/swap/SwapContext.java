@@ -5,12 +5,16 @@ import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
 import io.stillpoint.engine.catalog.SwapRecords;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.catalog.TransactionAffinity;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.TableSwap;
@@ -26,11 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record SwapContext(
     BackendDirectory backends,
+    Metadata metadata,
     NameRegistry registry,
+    PlacementRules placementRules,
     TableDirectory tables,
     StepListener<SwapStep.Event> onStep) {
   public SwapRecords records() {
-    return new SwapRecords(registry);
+    return new SwapRecords(metadata);
   }
 
   public TableLocator locator() {
@@ -63,5 +69,13 @@ public record SwapContext(
 
   public Instant now() {
     return backends.clock().instant();
+  }
+
+  TableIntents intents() {
+    return new TableIntents(metadata);
+  }
+
+  TransactionAffinity affinity() {
+    return new TransactionAffinity(metadata, backends.clock());
   }
 }

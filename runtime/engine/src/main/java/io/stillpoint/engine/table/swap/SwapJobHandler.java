@@ -57,9 +57,9 @@ final class SwapJobHandler implements JobHandler {
 
   /** Creates the handler for the swap record with the given key. */
   SwapJobHandler(SwapContext context, String key, Bytes position, Runnable onClose) {
-    this.position = position;
     this.context = context;
     this.key = key;
+    this.position = position;
     this.onClose = onClose;
     claim = context.backends().budget().claim(Category.TRANSFER, () -> "swap of " + tableName);
   }
@@ -137,7 +137,7 @@ final class SwapJobHandler implements JobHandler {
 
   private Step settle(SwapRecord record) {
     waitReason = Problem.NONE;
-    if (record.state() == State.FINISHING && context.registry().isShared()) {
+    if (record.state() == State.FINISHING && context.metadata().isShared()) {
       // Once the swap has ended, no server may have a route that a restored old copy would accept.
       if (routesExpired == null) {
         routesExpired = context.tables().newRouteExpiry();

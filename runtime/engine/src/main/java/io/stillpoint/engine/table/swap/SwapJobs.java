@@ -48,7 +48,7 @@ public final class SwapJobs implements JobKind, AutoCloseable {
     this.context = context;
 
     scheduler = new Scheduler(context.backends().clock(), "swap", THREADS);
-    runner = new JobRunner(monitor, this, scheduler, lease);
+    runner = monitor.newRunner(this, scheduler, lease);
     scheduler.repeat(this::poll, POLL_INTERVAL, POLL_INTERVAL);
   }
 

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 /** Builds and validates the record of a requested swap, and estimates its size for a dry run. */
 final class SwapPlanner {
   private final SwapContext context;
+  private final boolean allowVolatile;
   private final SwapPreconditions preconditions;
   private final SwapRecord record;
-  private final boolean allowVolatile;
   private final List<SwapRecord> open;
   private final Map<Member, LocatedTable> sources = new LinkedHashMap<>();
 
@@ -111,7 +111,7 @@ final class SwapPlanner {
     record.members().stream()
         .map(Member::target)
         .distinct()
-        .forEach(target -> context.registry().prepareForTable(target, defaultDeadline()));
+        .forEach(target -> context.placementRules().prepareForTable(target, defaultDeadline()));
   }
 
   static void requireNone(List<String> violations) {

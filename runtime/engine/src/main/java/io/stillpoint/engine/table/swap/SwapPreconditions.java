@@ -10,8 +10,6 @@ import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.Member;
-import io.stillpoint.engine.catalog.TableIntents;
-import io.stillpoint.engine.catalog.TransactionAffinity;
 import io.stillpoint.engine.item.write.WriteContributors;
 import io.stillpoint.format.table.IndexStatus;
 import io.stillpoint.format.table.TableDefinition;
@@ -57,8 +55,7 @@ public final class SwapPreconditions {
   public List<String> checkSource(LocatedTable source) {
     TableDefinition table = source.definition();
     String subject = "Table '" + table.name() + "' ";
-    if (!source.isLive()
-        || new TableIntents(context.registry()).isActive(table.id(), defaultDeadline())) {
+    if (!source.isLive() || context.intents().isActive(table.id(), defaultDeadline())) {
       return List.of(subject + "is being created, updated or deleted.");
     } else if (table.isMigrating()) {
       return List.of(subject + "is being migrated; swap it after migration:finish.");
@@ -95,7 +92,7 @@ public final class SwapPreconditions {
               + "' is running; backend:list shows the available instances.");
     }
     List<String> violations = new ArrayList<>();
-    context.registry().placementProblem(target, defaultDeadline()).ifPresent(violations::add);
+    context.placementRules().placementProblem(target, defaultDeadline()).ifPresent(violations::add);
     try (Lease<StorageEngine> lease = context.backends().lease(target)) {
       if (!lease.properties().durable() && !allowVolatile) {
         violations.add(
@@ -131,9 +128,7 @@ public final class SwapPreconditions {
    */
   public List<String> checkColocation(SwapRecord record, List<SwapRecord> simultaneous) {
     Set<TableId> members = record.members().stream().map(Member::table).collect(Collectors.toSet());
-    Set<TableId> related =
-        new TransactionAffinity(context.registry(), context.backends().clock())
-            .relatedTables(members, defaultDeadline());
+    Set<TableId> related = context.affinity().relatedTables(members, defaultDeadline());
     related.removeAll(members);
     simultaneous.stream()
         .flatMap(swap -> swap.members().stream())

@@ -1,9 +1,11 @@
 package io.stillpoint.engine.table.ttl;
 
 import io.stillpoint.api.error.TransientException;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.time.Countdown;
+import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,15 +23,17 @@ final class ClockCheck {
 
   private record Reading(Optional<Instant> otherClock, Countdown expiry) {}
 
-  private final NameRegistry registry;
+  private final EngineClock clock;
+  private final ServerRegistry servers;
   private volatile @Nullable Reading last;
 
-  ClockCheck(NameRegistry registry) {
-    this.registry = registry;
+  ClockCheck(EngineClock clock, ServerRegistry servers) {
+    this.clock = clock;
+    this.servers = servers;
   }
 
   /**
-   * Checks a time of this server. May block, and fail as {@link NameRegistry} does.
+   * Checks a time of this server. May block, and fail as {@link Metadata} does.
    *
    * @throws TransientException if other servers run, and none of them is near that time
    */
@@ -38,8 +42,7 @@ final class ClockCheck {
     if (reading == null || reading.expiry().hasPassed()) {
       reading =
           new Reading(
-              registry.servers().latestOtherClock(TableData.defaultDeadline()),
-              registry.clock().after(REFRESH_INTERVAL));
+              servers.latestOtherClock(TableData.defaultDeadline()), clock.after(REFRESH_INTERVAL));
       last = reading;
     }
     if (reading.otherClock().filter(other -> now.isAfter(other.plus(MAX_LEAD))).isPresent()) {

@@ -6,6 +6,7 @@ import io.stillpoint.engine.backend.Bulkhead;
 import io.stillpoint.engine.catalog.TableAccess;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
+import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.item.write.ItemWriter;
 import io.stillpoint.engine.item.write.WriteCommitter;
 import io.stillpoint.engine.job.JobMonitor;
@@ -57,13 +58,17 @@ public final class ExpiryService implements AutoCloseable {
 
   /** Starts the service without accessing a database. */
   public ExpiryService(
-      BackendDirectory backends, TableDirectory tables, TableWatcher watcher, JobMonitor monitor) {
+      BackendDirectory backends,
+      ServerRegistry servers,
+      TableDirectory tables,
+      TableWatcher watcher,
+      JobMonitor monitor) {
     this.backends = backends;
     this.tables = tables;
     this.monitor = monitor;
     access = new TableAccess(backends, tables, workers);
     writer = new ItemWriter(access, new WriteCommitter(workers));
-    clockCheck = new ClockCheck(tables.registry());
+    clockCheck = new ClockCheck(backends.clock(), servers);
     poller = watcher.newPoller("ttl", ExpiryService::expiresItems, Task::new);
     monitor.addSource(jobs);
   }

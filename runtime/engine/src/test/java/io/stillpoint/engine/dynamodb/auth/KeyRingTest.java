@@ -11,7 +11,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.catalog.SensitiveRecord;
+import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Grant;
@@ -77,7 +77,8 @@ class KeyRingTest {
 
   private KeyRing server(String name, String masterKey, StartOptions options) {
     return new KeyRing(
-        engine.registry,
+        engine.deployment.metadata,
+        engine.deployment.identities,
         new KeyFolder(
             folders.resolve(name),
             new SettingsSource(EngineSettings.of(Map.of("masterKey", masterKey)))),
@@ -330,7 +331,8 @@ class KeyRingTest {
     assertThrows(ServiceException.class, () -> server("a", old).rotate(key -> List.of()));
     KeyRing ring =
         new KeyRing(
-            engine.registry,
+            engine.deployment.metadata,
+            engine.deployment.identities,
             new KeyFolder(
                 folders.resolve("a"),
                 new SettingsSource(Map.of("masterKey", old, "newMasterKey", next))),

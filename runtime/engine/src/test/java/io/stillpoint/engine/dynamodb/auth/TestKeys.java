@@ -2,7 +2,7 @@ package io.stillpoint.engine.dynamodb.auth;
 
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.deployment.TestDeployment;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -11,21 +11,23 @@ import java.util.Set;
 public final class TestKeys {
   private TestKeys() {}
 
-  public static KeyRing ring(NameRegistry registry, Path folder) {
-    return ring(registry, folder, Map.of());
+  public static KeyRing ring(TestDeployment deployment, Path folder) {
+    return ring(deployment, folder, Map.of());
   }
 
-  private static KeyRing ring(NameRegistry registry, Path folder, Map<String, String> environment) {
+  private static KeyRing ring(
+      TestDeployment deployment, Path folder, Map<String, String> environment) {
     return new KeyRing(
-        registry,
+        deployment.metadata,
+        deployment.identities,
         new KeyFolder(folder, new SettingsSource(EngineSettings.DEFAULT)),
         StartOptions.of(false, environment));
   }
 
   /** Returns the ring of a server that was started with a supplied key. */
-  public static KeyRing supplied(NameRegistry registry, Path folder, String id) {
+  public static KeyRing supplied(TestDeployment deployment, Path folder, String id) {
     return ring(
-        registry,
+        deployment,
         folder,
         Map.of("STILLPOINT_ACCESS_KEY_ID", id, "STILLPOINT_SECRET_ACCESS_KEY", "s".repeat(16)));
   }

@@ -42,6 +42,7 @@ final class ApiServer implements AutoCloseable {
     engine.control.lifecycle().limitTables(settings.current().quotas()::maxTables);
     service =
         new EngineService(
+            engine.deployment.metadata,
             Authenticator.NONE,
             engine.backends,
             engine.tables,

@@ -224,7 +224,12 @@ class ChangeLogTest {
           }
         };
     assertEquals(1_000, crossed.get());
-    try (TableWatcher watcher = new TableWatcher(server.backends, server.tables);
+    try (TableWatcher watcher =
+            new TableWatcher(
+                server.backends,
+                server.deployment.knownTimelines,
+                server.deployment.definitions,
+                server.tables);
         ChangeLogs logs = new ChangeLogs(server.backends, server.tables, watcher)) {
       server.clock.advanceUntil(
           "[DDB-6/poll-cost] a poll crosses no deleted entry",
@@ -243,7 +248,12 @@ class ChangeLogTest {
         (real, batch, deadline) -> {
           throw new TransientException("the disk is full");
         };
-    try (TableWatcher watcher = new TableWatcher(server.backends, server.tables);
+    try (TableWatcher watcher =
+            new TableWatcher(
+                server.backends,
+                server.deployment.knownTimelines,
+                server.deployment.definitions,
+                server.tables);
         ChangeLogs logs = new ChangeLogs(server.backends, server.tables, watcher)) {
       server.clock.advanceUntil("the log is found", () -> !logs.lags().isEmpty());
       server.clock.advance(Duration.ofMinutes(2));

@@ -12,8 +12,8 @@ import io.stillpoint.engine.EngineAssembly;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.quota.Quotas;
 import io.stillpoint.engine.dynamodb.usage.UsageTracker;
@@ -46,8 +46,9 @@ final class Server implements AutoCloseable {
 
   final TestClock clock = new TestClock();
   final BackendDirectory backends = new BackendDirectory(true, clock);
+  final TestDeployment deployment = TestDeployment.on(backends, () -> INSTANCE);
   final TableDirectory tables =
-      new TableDirectory(backends, NameRegistry.on(backends, () -> INSTANCE));
+      new TableDirectory(backends, deployment.metadata, deployment.registry);
   final StorageEngine storage;
   private final EngineAssembly engine;
   private final Client client;
@@ -89,10 +90,13 @@ final class Server implements AutoCloseable {
     backends.services().removeCoordination(withdrawn);
     engine =
         new EngineAssembly(
+            deployment.metadata,
             Authenticator.NONE,
             (request, body, call, instance, error, nanos) -> {},
             new CapacityMeter(
-                new Quotas(new SettingsSource(Map.of()), tables), new UsageTracker(tables)),
+                new Quotas(
+                    backends.clock(), deployment.metadata, new SettingsSource(Map.of()), tables),
+                new UsageTracker(backends.clock(), tables)),
             backends,
             tables,
             () -> INSTANCE,

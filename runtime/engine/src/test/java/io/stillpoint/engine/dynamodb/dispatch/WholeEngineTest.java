@@ -11,6 +11,7 @@ import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -50,14 +51,37 @@ class WholeEngineTest {
   void start() {
     sqlite = Sqlite.inMemory();
     backends = new BackendDirectory();
-    NameRegistry registry = NameRegistry.on(backends, () -> "local");
-    TableDirectory tables = new TableDirectory(backends, registry);
-    jobs = new JobMonitor(registry);
-    control = new ControlPlane(backends, registry, tables, jobs);
+    TestDeployment deployment = TestDeployment.on(backends, () -> "local");
+    NameRegistry registry = deployment.registry;
+    TableDirectory tables = new TableDirectory(backends, deployment.metadata, registry);
+    jobs = new JobMonitor(backends, deployment.metadata);
+    control =
+        new ControlPlane(
+            backends,
+            deployment.metadata,
+            deployment.verifier,
+            deployment.servers,
+            deployment.timelines,
+            deployment.knownTimelines,
+            registry,
+            deployment.definitions,
+            deployment.placementRules,
+            deployment.inventory,
+            tables,
+            jobs);
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
-    TableOperations operations = new TableOperations(backends, registry, tables, control, settings);
+    TableOperations operations =
+        new TableOperations(
+            backends,
+            deployment.metadata,
+            registry,
+            deployment.placementRules,
+            tables,
+            control,
+            settings);
     engine =
         new EngineService(
+            deployment.metadata,
             Authenticator.NONE,
             backends,
             tables,

@@ -37,8 +37,10 @@ class QuotaSharingTest {
     engine.awaitStatus("Shared", "ACTIVE");
     table = engine.open("Shared");
     SettingsSource settings = new SettingsSource(Map.of("enforceCapacity", "true"));
-    Quotas first = new Quotas(settings, engine.tables);
-    Quotas second = new Quotas(settings, engine.tables);
+    Quotas first =
+        new Quotas(engine.backends.clock(), engine.deployment.metadata, settings, engine.tables);
+    Quotas second =
+        new Quotas(engine.backends.clock(), engine.deployment.metadata, settings, engine.tables);
 
     long start = engine.clock.nanoTime();
     int burst = write(first, 100_000);

@@ -54,7 +54,14 @@ class TableAdminTest {
           () -> engine.backends.instances().stream().allMatch(state -> state.isServing()));
       Tables tables =
           new TableAdmin(
-              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+              engine.deployment.metadata,
+              engine.registry,
+              engine.deployment.definitions,
+              engine.deployment.inventory,
+              engine.tables,
+              engine.operations,
+              engine.control,
+              engine.backends);
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       TableSummary summary = tables.list().get(0);
@@ -106,7 +113,14 @@ class TableAdminTest {
       engine.backends.services().removeStorage(far.storage());
       Tables tables =
           new TableAdmin(
-              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+              engine.deployment.metadata,
+              engine.registry,
+              engine.deployment.definitions,
+              engine.deployment.inventory,
+              engine.tables,
+              engine.operations,
+              engine.control,
+              engine.backends);
       await(
           "the tables are active and measured",
           () ->
@@ -160,7 +174,10 @@ class TableAdminTest {
       frozen.set(true);
       List<TableSummary> listed =
           new TableAdmin(
+                  engine.deployment.metadata,
                   engine.registry,
+                  engine.deployment.definitions,
+                  engine.deployment.inventory,
                   engine.tables,
                   engine.operations,
                   engine.control,

@@ -14,9 +14,9 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.job.transfer.Watermark;
@@ -60,8 +60,9 @@ class BackfillJobHandlerTest {
   @TempDir Path folder;
   private final TableId table = TableId.random();
   private final BackendDirectory backends = new BackendDirectory(true);
+  private final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
   private final TableDirectory tables =
-      new TableDirectory(backends, NameRegistry.on(backends, () -> "local"));
+      new TableDirectory(backends, deployment.metadata, deployment.registry);
   private TestBackend far;
 
   @BeforeEach
@@ -154,7 +155,12 @@ class BackfillJobHandlerTest {
             INDEX,
             new BackfillJobHandler.Names(TestEngine.ACCOUNT, "Things", "again"));
     return new BackfillJobHandler(
-        backends, tables, new TableSizes(backends, task -> {}), payload, progress);
+        backends,
+        deployment.metadata,
+        tables,
+        new TableSizes(backends, task -> {}),
+        payload,
+        progress);
   }
 
   private void finish(BackfillJobHandler handler) {

@@ -224,6 +224,7 @@ class TableLifecycleTest {
       TransitionScheduler transitions =
           new TransitionScheduler(
               engine.backends,
+              engine.deployment.definitions,
               engine.tables,
               engine.control.backfills(),
               engine.control.watcher(),

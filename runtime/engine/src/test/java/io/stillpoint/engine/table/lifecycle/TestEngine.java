@@ -16,6 +16,7 @@ import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
@@ -47,9 +48,10 @@ public final class TestEngine implements AutoCloseable {
 
   public final TestClock clock = new TestClock();
   public final BackendDirectory backends = new BackendDirectory(false, clock);
-  public final NameRegistry registry = NameRegistry.on(backends, () -> "local");
-  public final TableDirectory tables = new TableDirectory(backends, registry);
-  public final JobMonitor jobs = new JobMonitor(registry);
+  public final TestDeployment deployment = TestDeployment.on(backends, () -> "local");
+  public final NameRegistry registry = deployment.registry;
+  public final TableDirectory tables = new TableDirectory(backends, deployment.metadata, registry);
+  public final JobMonitor jobs = new JobMonitor(backends, deployment.metadata);
   public final ControlPlane control;
   public final TableOperations operations;
   public final FeatureHost host;
@@ -76,14 +78,45 @@ public final class TestEngine implements AutoCloseable {
     control =
         new ControlPlane(
             backends,
+            deployment.metadata,
+            deployment.verifier,
+            deployment.servers,
+            deployment.timelines,
+            deployment.knownTimelines,
             registry,
+            deployment.definitions,
+            deployment.inventory,
             tables,
             jobs,
-            new TableLifecycle(backends, registry, tables, StepListeners.of(onStep), takeoverDelay),
+            new TableLifecycle(
+                backends,
+                deployment.metadata,
+                registry,
+                deployment.placementRules,
+                tables,
+                StepListeners.of(onStep),
+                takeoverDelay),
             lease);
     SettingsSource settings = new SettingsSource(SETTINGS);
-    operations = new TableOperations(backends, registry, tables, control, settings);
-    host = new FeatureHost(backends, tables, control, settings);
+    operations =
+        new TableOperations(
+            backends,
+            deployment.metadata,
+            registry,
+            deployment.placementRules,
+            tables,
+            control,
+            settings);
+    host =
+        new FeatureHost(
+            backends,
+            deployment.metadata,
+            deployment.knownTimelines,
+            registry,
+            deployment.definitions,
+            tables,
+            control,
+            settings);
   }
 
   /** Starts an engine with the backend as its home instance, and waits for admission. */
@@ -158,7 +191,10 @@ public final class TestEngine implements AutoCloseable {
   /** Returns the operator's view of the poller, on a server without snapshots. */
   public PollerAdmin poller() {
     return new PollerAdmin(
-        control, backends, new SnapshotSource(backends, registry, new SnapshotDirectory(backends)));
+        control,
+        backends,
+        new SnapshotSource(
+            backends, deployment.metadata, registry, new SnapshotDirectory(backends)));
   }
 
   /** Sets the duration of future table status transitions. */
@@ -210,7 +246,7 @@ public final class TestEngine implements AutoCloseable {
   }
 
   boolean isSettled() {
-    return new TableIntents(registry).active(deadline()).isEmpty();
+    return new TableIntents(deployment.metadata).active(deadline()).isEmpty();
   }
 
   public void awaitStatus(String table, String status) {

@@ -15,11 +15,11 @@ import io.stillpoint.engine.admin.OrphanSummary;
 import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.catalog.LocatedTable;
-import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.table.TableAdmin;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -132,7 +132,14 @@ class RestoredDatabaseTest {
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
       Tables tables =
           new TableAdmin(
-              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+              engine.deployment.metadata,
+              engine.registry,
+              engine.deployment.definitions,
+              engine.deployment.inventory,
+              engine.tables,
+              engine.operations,
+              engine.control,
+              engine.backends);
       List<String> orphans = List.of("FarAway/" + table);
       assertEquals(orphans, List.of(tables.orphans().get(0).name()));
       assertEquals(orphans, tables.reclaim("far", orphans));
@@ -158,7 +165,14 @@ class RestoredDatabaseTest {
       engine.addAndAwait("far", far);
       tables.set(
           new TableAdmin(
-              engine.registry, engine.tables, engine.operations, engine.control, engine.backends));
+              engine.deployment.metadata,
+              engine.registry,
+              engine.deployment.definitions,
+              engine.deployment.inventory,
+              engine.tables,
+              engine.operations,
+              engine.control,
+              engine.backends));
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       assertEquals(List.of(), whileCreated, "a table being created is not an orphan");
@@ -199,7 +213,14 @@ class RestoredDatabaseTest {
       engine.registry.remove(TestEngine.ACCOUNT, "FarAway", table, TestEngine.deadline());
       Tables tables =
           new TableAdmin(
-              engine.registry, engine.tables, engine.operations, engine.control, engine.backends);
+              engine.deployment.metadata,
+              engine.registry,
+              engine.deployment.definitions,
+              engine.deployment.inventory,
+              engine.tables,
+              engine.operations,
+              engine.control,
+              engine.backends);
       OrphanSummary orphan = tables.orphans().get(0);
       assertEquals("", orphan.name(), "no command is offered that would delete it");
       assertTrue(
@@ -215,7 +236,15 @@ class RestoredDatabaseTest {
   }
 
   private static Recovery recovery(TestEngine engine) {
-    return new RecoveryAdmin(engine.backends, engine.registry, engine.tables);
+    return new RecoveryAdmin(
+        engine.backends,
+        engine.deployment.metadata,
+        engine.deployment.servers,
+        engine.deployment.timelines,
+        engine.registry,
+        engine.deployment.placementRules,
+        engine.deployment.inventory,
+        engine.tables);
   }
 
   /** Returns false while the old table is still being dropped. */
@@ -240,9 +269,9 @@ class RestoredDatabaseTest {
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
       AtomicReference<String> homeName = new AtomicReference<>("local");
+      TestDeployment other = TestDeployment.on(engine.backends, homeName::get);
       TableDirectory routes =
-          TableDirectory.of(
-              engine.backends, NameRegistry.on(engine.backends, homeName::get), Duration.ZERO);
+          TableDirectory.of(engine.backends, other.metadata, other.registry, Duration.ZERO);
       Supplier<TableHandle> open =
           () -> routes.open(TestEngine.ACCOUNT, "FarAway", TestEngine.deadline());
       TableHandle handle = open.get();

@@ -194,7 +194,7 @@ class ExpiryTest {
     server.clock.advanceUntil(
         "the job has ended",
         () ->
-            new JobAdmin(server.monitor)
+            new JobAdmin(server.backends, server.deployment.metadata, server.monitor)
                 .list().stream().noneMatch(job -> job.kind().equals("ttl")));
     assertNotEquals("{}", server.get(TABLE, 1));
     assertFalse(server.stored("left", TABLE).spaces().contains(EXPIRY_INDEX));

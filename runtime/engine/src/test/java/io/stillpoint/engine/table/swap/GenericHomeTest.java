@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableState;
-import io.stillpoint.engine.catalog.HomeMover.Step;
+import io.stillpoint.engine.deployment.HomeMover.Step;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.IdentityFile;
@@ -63,7 +63,7 @@ class GenericHomeTest {
 
   private static void assertHome(String home, SwapServer server) {
     assertTrue(server.awaitServing().client.ok("ListTables", "{}").contains("Music"));
-    assertEquals(home, server.registry.home());
+    assertEquals(home, server.deployment.metadata.home());
   }
 
   private static Deadline deadline() {

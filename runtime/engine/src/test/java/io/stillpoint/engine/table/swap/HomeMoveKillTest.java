@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
-import io.stillpoint.engine.catalog.HomeMover.Step;
+import io.stillpoint.engine.deployment.HomeMover.Step;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.fixtures.postgres.TestServer;
@@ -81,7 +81,7 @@ class HomeMoveKillTest {
 
   private static void assertRecovered(
       SwapServer server, Map<String, TestBackend> instances, String home) {
-    assertEquals(home, server.registry.home());
+    assertEquals(home, server.deployment.metadata.home());
     instances.forEach(
         (name, backend) -> {
           VersionedKeyValueStore rows = backend.coordination().keyValues();

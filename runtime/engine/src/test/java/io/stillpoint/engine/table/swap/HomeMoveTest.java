@@ -11,9 +11,9 @@ import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.StoreTransfer;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.catalog.HomeMover;
-import io.stillpoint.engine.catalog.HomeMover.Step;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.HomeMover;
+import io.stillpoint.engine.deployment.HomeMover.Step;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ServiceException;
@@ -82,12 +82,18 @@ class HomeMoveTest {
   }
 
   static void move(SwapServer server, String target, Consumer<Step> onStep) {
-    new HomeMover(server.backends, server.registry, StepListeners.of(onStep)).moveTo(target);
+    new HomeMover(
+            server.backends,
+            server.deployment.metadata,
+            server.deployment.identities,
+            server.deployment.homeLocator,
+            StepListeners.of(onStep))
+        .moveTo(target);
   }
 
   private static void assertHome(String home, SwapServer server) {
     assertTrue(server.awaitServing().client.ok("ListTables", "{}").contains("Music"));
-    assertEquals(home, server.registry.home(), "[COORD-11/home]");
+    assertEquals(home, server.deployment.metadata.home(), "[COORD-11/home]");
   }
 
   private static void assertRefused(
@@ -211,7 +217,7 @@ class HomeMoveTest {
     assertThrows(
         StorageException.class, () -> move(server, "left", step -> server.disconnect("left")));
     assertTrue(server.registry.find(SwapServer.ACCOUNT, "Music", deadline()).isPresent());
-    assertEquals("local", server.registry.home());
+    assertEquals("local", server.deployment.metadata.home());
   }
 
   @Test

@@ -15,7 +15,6 @@ import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
-import io.stillpoint.engine.table.recovery.Inventory;
 import io.stillpoint.engine.table.recovery.TableCopies;
 import io.stillpoint.format.table.IndexStatus;
 import java.nio.file.Path;
@@ -143,7 +142,10 @@ class RecoveryTest {
     server.clock.advance(Duration.ofMinutes(1));
     server.clock.advanceUntil(
         "the deletion has ended",
-        () -> new TableIntents(server.registry).active(TableData.defaultDeadline()).isEmpty());
+        () ->
+            new TableIntents(server.deployment.metadata)
+                .active(TableData.defaultDeadline())
+                .isEmpty());
   }
 
   @Test
@@ -183,16 +185,15 @@ class RecoveryTest {
 
   /** The filter runs after each read, and raises the cutover number as the monitor would. */
   private List<TableCopies> findDisagreementsWhileRegistrationChanges(long changes) {
-    return new Inventory(server.backends, server.registry)
-        .find(
-            table -> {
-              TableRegistration row = table.requireRegistration();
-              if (row.cutoverNumber() < changes) {
-                server.registry.move(
-                    row, row.instance(), row.cutoverNumber() + 1, TableData.defaultDeadline());
-              }
-              return table.disagrees();
-            });
+    return server.deployment.inventory.find(
+        table -> {
+          TableRegistration row = table.requireRegistration();
+          if (row.cutoverNumber() < changes) {
+            server.registry.move(
+                row, row.instance(), row.cutoverNumber() + 1, TableData.defaultDeadline());
+          }
+          return table.disagrees();
+        });
   }
 
   @Test

@@ -99,7 +99,7 @@ class RestoreMatrixTest {
       SwapServer server = cluster.first;
       List<SwapStep> writes = swapAndRestore(cluster, test);
       awaitIdle(server);
-      Inventory inventory = new Inventory(server.backends, server.context.registry());
+      Inventory inventory = server.deployment.inventory;
       await(
           "the monitor has run",
           () ->

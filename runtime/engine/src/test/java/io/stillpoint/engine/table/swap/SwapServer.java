@@ -24,6 +24,7 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NameRegistry;
 import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
@@ -66,6 +67,7 @@ final class SwapServer implements AutoCloseable {
   final SwapContext context;
 
   final ControlPlane control;
+  final TestDeployment deployment;
   final NameRegistry registry;
 
   final JobMonitor monitor;
@@ -98,18 +100,50 @@ final class SwapServer implements AutoCloseable {
     SettingsSource settings =
         new SettingsSource(
             Map.of("home", home, "default", "left", "group.shop", "Order*,Customers"));
-    registry =
+    deployment =
         folder == null
-            ? NameRegistry.on(backends, () -> home)
-            : NameRegistry.on(backends, settings, folder);
-    TableDirectory directory = TableDirectory.of(backends, registry, ROUTE_AGE);
-    monitor = new JobMonitor(registry);
-    control = new ControlPlane(backends, registry, directory, monitor);
+            ? TestDeployment.on(backends, () -> home)
+            : TestDeployment.on(backends, settings, folder);
+    registry = deployment.registry;
+    TableDirectory directory =
+        TableDirectory.of(backends, deployment.metadata, registry, ROUTE_AGE);
+    monitor = new JobMonitor(backends, deployment.metadata);
+    control =
+        new ControlPlane(
+            backends,
+            deployment.metadata,
+            deployment.verifier,
+            deployment.servers,
+            deployment.timelines,
+            deployment.knownTimelines,
+            registry,
+            deployment.definitions,
+            deployment.placementRules,
+            deployment.inventory,
+            directory,
+            monitor);
     TableOperations operations =
-        new TableOperations(backends, registry, directory, control, settings);
-    tables = new TableAdmin(registry, directory, operations, control, backends);
+        new TableOperations(
+            backends,
+            deployment.metadata,
+            registry,
+            deployment.placementRules,
+            directory,
+            control,
+            settings);
+    tables =
+        new TableAdmin(
+            deployment.metadata,
+            registry,
+            deployment.definitions,
+            deployment.inventory,
+            directory,
+            operations,
+            control,
+            backends);
     engine =
         new EngineService(
+            deployment.metadata,
             Authenticator.NONE,
             backends,
             directory,
@@ -118,7 +152,16 @@ final class SwapServer implements AutoCloseable {
             new AccountOperations(settings),
             settings);
     client = new Client(engine);
-    recovery = new RecoveryAdmin(backends, registry, directory);
+    recovery =
+        new RecoveryAdmin(
+            backends,
+            deployment.metadata,
+            deployment.servers,
+            deployment.timelines,
+            registry,
+            deployment.placementRules,
+            deployment.inventory,
+            directory);
     instances.forEach(
         (name, backend) -> {
           if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
@@ -130,7 +173,9 @@ final class SwapServer implements AutoCloseable {
     context =
         new SwapContext(
             backends,
+            deployment.metadata,
             registry,
+            deployment.placementRules,
             directory,
             StepListeners.of(event -> onStep.accept(event.table(), event.step())));
 

@@ -449,7 +449,7 @@ class SwapTest {
   @Tag("OPS-3")
   void showsSwapAsJobWithItsOutcome() {
     server.createWithItems("Music");
-    Jobs jobs = new JobAdmin(server.monitor);
+    Jobs jobs = new JobAdmin(server.backends, server.deployment.metadata, server.monitor);
     CompletableFuture<JobSummary> listed = new CompletableFuture<>();
     runOnceAt(
         SwapStep.VERIFIED,
@@ -699,7 +699,8 @@ class SwapTest {
           ExportSummary unused =
               new SnapshotAdmin(
                       server.backends,
-                      new SnapshotSource(server.backends, server.context.registry(), snapshots),
+                      new SnapshotSource(
+                          server.backends, server.deployment.metadata, server.registry, snapshots),
                       snapshots,
                       server.monitor)
                   .export(ExportRequest.of(SwapServer.ACCOUNT, "Music", file), sofar -> true);

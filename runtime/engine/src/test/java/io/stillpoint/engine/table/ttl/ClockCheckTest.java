@@ -7,8 +7,9 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.ServerDetails;
-import io.stillpoint.engine.catalog.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerDetails;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.lang.reflect.Proxy;
@@ -36,7 +37,8 @@ class ClockCheckTest {
       BackendDirectory backends = new BackendDirectory(true);
       backends.services().addStorage(backend.storage(), TestEngine.properties("local"));
       backends.services().addCoordination(shared, TestEngine.properties("local"));
-      NameRegistry registry = NameRegistry.on(backends, () -> "local");
+      TestDeployment deployment = TestDeployment.on(backends, () -> "local");
+      NameRegistry registry = deployment.registry;
       Instant now = Instant.now();
       ServerDetails details =
           new ServerDetails(
@@ -47,10 +49,9 @@ class ClockCheckTest {
               "",
               List.of(),
               new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of()));
-      registry
-          .servers()
-          .put(new ServerRegistry.Report("other", now, Map.of(), details), TestEngine.deadline());
-      ClockCheck check = new ClockCheck(registry);
+      deployment.servers.put(
+          new ServerRegistry.Report("other", now, Map.of(), details), TestEngine.deadline());
+      ClockCheck check = new ClockCheck(backends.clock(), deployment.servers);
       check.requirePlausible(now.plusSeconds(60));
       assertThrows(TransientException.class, () -> check.requirePlausible(now.plusSeconds(3_600)));
       backends.close();

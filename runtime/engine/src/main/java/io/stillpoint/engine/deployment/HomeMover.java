@@ -1,0 +1,143 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.StoreTransfer;
+import io.stillpoint.api.coordination.StoreTransfer.Contents;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.deployment.MoveMarker.State;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.server.hook.StepListener;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Moves the metadata store to another instance. The commit point is the change of the source's
+ * {@link MoveMarker} from LEAVING to MOVED; {@link HomeLocator} aborts a move that stops before it
+ * and completes one that stops after it. See docs/internals/home-move.md. Thread-safe.
+ */
+public record HomeMover(
+    BackendDirectory backends,
+    Metadata metadata,
+    InstanceIdentities identities,
+    HomeLocator homeLocator,
+    StepListener<Step> onStep) {
+  private static final String STORE = InstanceIdentities.COLLECTION;
+
+  /** The collections that a store has even if nobody has used it. */
+  private static final List<String> BOOKKEEPING =
+      List.of(STORE, ServerRegistry.COLLECTION, Timelines.COLLECTION, "demand");
+
+  private static final String OTHER_SERVERS =
+      "Other servers use '%s'. Stop them for the move; server:list shows them. One that has"
+          + " crashed can count for 20 seconds more.";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
+
+  /** The durable steps of a move. */
+  public enum Step {
+    MARKED,
+    COPIED,
+    COMMITTED,
+    COMPLETED
+  }
+
+  /**
+   * Makes an instance the home instance. Blocks, and fails as {@link Metadata} does.
+   *
+   * @throws ServiceException VALIDATION if the move is refused
+   */
+  public void moveTo(String target) {
+    try (Lease<StorageEngine> storage = backends.lease(target)) {
+      require(storage.properties().durable(), "The instance '%s' is in memory.", target);
+    }
+    homeLocator.exclusively(TIMEOUT, () -> move(target));
+    onStep.accept(Step.COMPLETED);
+  }
+
+  private String move(String target) {
+    try (Lease<CoordinationStore> from = metadata.lease();
+        Lease<CoordinationStore> to = backends.leaseCoordination(target)) {
+      if (!metadata.isHome(target)) {
+        requireUnused(to.service(), target);
+        // Whatever happens from here on, the markers decide where the store is.
+        homeLocator.doubt();
+        transfer(from.service(), to.service(), target);
+      }
+    }
+    return homeLocator.locate(metadata.home(), Deadline.after(TIMEOUT));
+  }
+
+  private void transfer(CoordinationStore from, CoordinationStore to, String target) {
+    Deadline deadline = Deadline.after(COPY_TIMEOUT);
+    String id = UUID.randomUUID().toString();
+    Bytes leaving = new MoveMarker(State.LEAVING, target, id, 0).encode();
+    long revision = from.keyValues().create(STORE, MoveMarker.KEY, leaving, deadline).revision();
+    onStep.accept(Step.MARKED);
+    // After marking: a server that opens the store later sees the marker, and aborts the move.
+    require(!from.hasOtherServers(deadline), OTHER_SERVERS, metadata.home());
+    Contents contents = facet(from, metadata.home()).export(deadline);
+    String oldId = identities.assignStoreId(from, deadline);
+    facet(to, target).replace(asIncoming(contents, oldId, id), deadline);
+    onStep.accept(Step.COPIED);
+    try {
+      Bytes moved = new MoveMarker(State.MOVED, target, id, 0).encode();
+      from.keyValues().update(STORE, MoveMarker.KEY, revision, moved, Deadline.after(TIMEOUT));
+    } catch (StaleRevisionException e) {
+      throw ServiceException.validation("Another server has started. Stop it for the move.");
+    }
+    onStep.accept(Step.COMMITTED);
+  }
+
+  /** Gives the copy its own ID, so that a restored source cannot pass for it, and its marker. */
+  private Contents asIncoming(Contents source, String oldId, String id) {
+    Map<String, Bytes> own =
+        Map.of(
+            InstanceIdentities.KEY,
+            Bytes.utf8(id),
+            InstanceIdentities.FORMER + oldId,
+            Bytes.EMPTY,
+            MoveMarker.KEY,
+            new MoveMarker(State.INCOMING, metadata.home(), oldId, 0).encode());
+    List<VersionedRow> rows = new ArrayList<>(source.rows());
+    rows.removeIf(row -> row.collection().equals(STORE) && own.containsKey(row.key()));
+    long revision = source.revision() + 1;
+    own.forEach((key, value) -> rows.add(new VersionedRow(STORE, key, revision, value)));
+    return new Contents(
+        source.epoch(), revision, rows, source.intents(), source.jobs(), source.publications());
+  }
+
+  /** Accepts an empty store, and one that an earlier move has left behind. */
+  private static void requireUnused(CoordinationStore store, String instance) {
+    Deadline deadline = Deadline.after(TIMEOUT);
+    require(!store.hasOtherServers(deadline), OTHER_SERVERS, instance);
+    require(
+        MoveMarker.read(store, deadline)
+                .filter(marker -> marker.state() != State.LEAVING)
+                .isPresent()
+            || facet(store, instance).export(deadline).rows().stream()
+                .allMatch(row -> BOOKKEEPING.contains(row.collection())),
+        "The instance '%s' already holds a metadata store. Choose one that has none.",
+        instance);
+  }
+
+  private static StoreTransfer facet(CoordinationStore store, String instance) {
+    require(store.transfer().isPresent(), "The backend of '%s' does not support a move.", instance);
+    return store.transfer().orElseThrow();
+  }
+
+  private static void require(boolean condition, String refusal, String instance) {
+    if (!condition) {
+      throw ServiceException.validation(refusal.replace("%s", instance));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.timeline.History;
+import io.stillpoint.engine.deployment.timeline.Timeline;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Tells features what this server knows about timelines. A timeline is one unbroken history of a
+ * database; a rollback starts a new one that branches off its parent. Does not block.
+ */
+@Component(service = KnownTimelines.class)
+public final class KnownTimelines {
+  private final BackendDirectory backends;
+  private final Timelines timelines;
+
+  @Activate
+  public KnownTimelines(@Reference BackendDirectory backends, @Reference Timelines timelines) {
+    this.backends = backends;
+    this.timelines = timelines;
+  }
+
+  /** Returns the ID of an instance's current timeline, or null if it has none. */
+  public @Nullable String current(String instance) {
+    return timelines.history(instance).map(history -> history.current().id()).orElse(null);
+  }
+
+  /** Returns whether a timeline is in an instance's history, which overrules all saved states. */
+  public boolean isKnown(String timeline) {
+    return histories()
+        .flatMap(history -> history.timelines().stream())
+        .anyMatch(each -> each.id().equals(timeline));
+  }
+
+  /**
+   * Returns the IDs of the timelines from which the current ones do not descend.
+   *
+   * @param saved the abandoned timelines according to the backup store. This server overrules them
+   *     for the instances that it has verified
+   */
+  public Set<String> abandoned(Set<String> saved) {
+    Set<String> abandoned = new HashSet<>(saved);
+    histories().forEach(history -> update(abandoned, history));
+    return abandoned;
+  }
+
+  /** Like {@link #abandoned}, but also returns the ancestors of the current timelines. */
+  public Set<String> superseded(Set<String> saved) {
+    Set<String> superseded = new HashSet<>(saved);
+    histories()
+        .flatMap(
+            history -> history.timelines().stream().filter(each -> !each.equals(history.current())))
+        .forEach(timeline -> superseded.add(timeline.id()));
+    return superseded;
+  }
+
+  private Stream<History> histories() {
+    return backends.instances().stream()
+        .flatMap(instance -> timelines.history(instance.name()).stream());
+  }
+
+  /**
+   * Follows the parents from the current timeline, and marks the timelines that this skips as
+   * abandoned. One without a parent began on an empty database and competes with none, so the walk
+   * starts again at the timeline before it.
+   */
+  private static void update(Set<String> abandoned, History history) {
+    List<Timeline> newestFirst = new ArrayList<>(history.timelines());
+    Collections.reverse(newestFirst);
+    String ancestor = null;
+    for (Timeline timeline : newestFirst) {
+      if (ancestor == null || ancestor.equals(timeline.id())) {
+        abandoned.remove(timeline.id());
+        ancestor = timeline.parent();
+      } else {
+        abandoned.add(timeline.id());
+      }
+    }
+  }
+}

@@ -1,0 +1,400 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.deployment.timeline.History;
+import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.engine.deployment.timeline.StampEntry;
+import io.stillpoint.engine.deployment.timeline.Timeline.Cause;
+import io.stillpoint.engine.deployment.timeline.Witness;
+import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
+import java.time.Instant;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares one database with its instance's registered history, and acts on the result. See
+ * docs/internals/timelines.md.
+ *
+ * <p>Every change goes to the database first and to the metadata store second, and the check reads
+ * them in the opposite order. The right database is therefore never behind the registered stamp,
+ * and any server can register a change that another has left halfway.
+ *
+ * <p>Methods block, and throw {@link StaleRevisionException} if another server was faster.
+ * Single-use.
+ */
+final class TimelineCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(TimelineCheck.class);
+
+  private final EngineClock clock;
+  private final Metadata metadata;
+  private final ServerRegistry servers;
+  private final InstanceContents contents;
+  private final Timelines.Target target;
+  private final Witness witness;
+  private final Probation probation;
+  private final Deadline deadline;
+
+  TimelineCheck(
+      EngineClock clock,
+      Metadata metadata,
+      ServerRegistry servers,
+      InstanceContents contents,
+      Timelines.Target target,
+      Witness witness,
+      Probation probation,
+      Deadline deadline) {
+    this.clock = clock;
+    this.metadata = metadata;
+    this.servers = servers;
+    this.contents = contents;
+    this.target = target;
+    this.witness = witness;
+    this.probation = probation;
+    this.deadline = deadline;
+  }
+
+  /**
+   * What the metadata store and the database held.
+   *
+   * @param expected the registered record, or the witness if the metadata store is behind it
+   */
+  private record Reading(
+      long revision, InstanceRecord registered, InstanceRecord expected, StampEntry entry) {
+    /** Returns whether the database and the metadata store were rolled back together. */
+    boolean isRolledBackWithStore() {
+      History found = entry.history();
+      return !expected.equals(registered) && found != null && found.continues(registered.history());
+    }
+  }
+
+  /** Decides whether the database may serve. If it may, this stamps it. */
+  Verdict verify() {
+    VersionedRow row;
+    try {
+      row = readRow();
+    } catch (StorageException | ServiceException e) {
+      probation.restartTimer();
+      return verifyByWitness(witness.get().orElseThrow(() -> e));
+    }
+    if (row == null) {
+      return verifyUnregistered();
+    }
+    Reading reading;
+    try {
+      reading = read(row);
+    } catch (StorageException e) {
+      probation.restartTimer();
+      if (hasNewTimeline(row)) {
+        return pending("Another server has started a new timeline.");
+      }
+      throw e;
+    }
+    History found = reading.entry().history();
+    if (found != null && found.continues(reading.expected().history())) {
+      return verifyAddress(reading, found);
+    }
+    try {
+      return verifyDivergence(reading);
+    } catch (StaleRevisionException e) {
+      throw e;
+    } catch (StorageException | ServiceException e) {
+      return pending("Its database lacks the last stamp. " + Throwables.message(e));
+    }
+  }
+
+  /** Makes the database the instance's, whatever it lacks. It must then be verified again. */
+  Verdict choose() {
+    VersionedRow row = readRow();
+    if (row == null) {
+      registerFirst(StampEntry.read(target.storage(), target.name(), deadline));
+    } else {
+      Reading reading = read(row);
+      History chosen = branch(reading, Cause.CHOICE);
+      register(reading, reading.expected().seen(chosen).movedTo(target.address()).acknowledge());
+    }
+    return pending("An operator has chosen its database.");
+  }
+
+  /** Acknowledges the rollbacks that this server has reported, and returns the new record. */
+  InstanceRecord acknowledge() {
+    VersionedRow row = readRow();
+    if (row == null || hasNewTimeline(row)) {
+      throw ServiceException.validation("The instance has just changed. See health:check.");
+    }
+    Reading reading = read(row);
+    InstanceRecord acknowledged = reading.expected().acknowledge();
+    register(reading, acknowledged);
+    return acknowledged;
+  }
+
+  private Verdict verifyByWitness(InstanceRecord last) {
+    History found = StampEntry.read(target.storage(), target.name(), deadline).history();
+    return found != null && found.continues(last.history()) && isRegisteredAddress(last)
+        ? Verdict.ADMITTED
+        : pending("Its database has changed, and the metadata store is unavailable.");
+  }
+
+  /** Handles a new instance, a new metadata store, and a database that could not be stamped yet. */
+  private Verdict verifyUnregistered() {
+    InstanceRecord last = witness.get().orElse(null);
+    if (last != null) {
+      // The metadata store was rolled back to before the instance's first stamp.
+      createRow(last);
+      return verify();
+    }
+    StampEntry entry = StampEntry.read(target.storage(), target.name(), deadline);
+    if (entry.history() == null && !isHome() && lacksItsTables()) {
+      return refusedUnlessChosen("has none of the instance's tables");
+    }
+    try {
+      registerFirst(entry);
+    } catch (StaleRevisionException e) {
+      throw e;
+    } catch (StorageException e) {
+      // A read-only database must still serve reads. The next check tries again.
+      LOG.debug("Cannot stamp the instance '{}' yet: {}", target.name(), e.getMessage());
+    }
+    return Verdict.ADMITTED;
+  }
+
+  private boolean lacksItsTables() {
+    Set<TableId> expected = contents.tablesOn(target.name(), deadline);
+    return !expected.isEmpty()
+        && target.storage().tables(deadline).stream()
+            .noneMatch(table -> expected.contains(table.id()));
+  }
+
+  private void registerFirst(StampEntry entry) {
+    History history = entry.history();
+    if (history == null) {
+      history = History.first(now());
+      entry.replace(history, now(), deadline);
+    }
+    createRow(InstanceRecord.first(history, target.address()));
+  }
+
+  private void createRow(InstanceRecord record) {
+    target.call(
+        store ->
+            store
+                .keyValues()
+                .create(Timelines.COLLECTION, target.name(), record.encode(), deadline));
+    witness.set(record);
+  }
+
+  /**
+   * Handles a database that has the expected stamp. So does a fresh copy, which must not win the
+   * race for the next stamp. At a new address, the server therefore lets the others stamp first.
+   */
+  private Verdict verifyAddress(Reading reading, History found) {
+    InstanceRecord record = reading.expected();
+    if (!isRegisteredAddress(record)) {
+      probation.observe(target.address(), reading.registered(), found);
+      if (probation.hasSeenNewStamp()) {
+        record = record.alsoAt(target.address());
+      } else if (isUnusedByOthers() && !isReportedAsServing()) {
+        LOG.info("The instance '{}' has moved to {}", target.name(), target.describe());
+        record = record.movedTo(target.address());
+      } else {
+        return pending("Its address is new, so another server must stamp the database first.");
+      }
+    }
+    History latest = found.equals(record.history()) ? stampIfWritable(reading, found) : found;
+    try {
+      register(reading, record.seen(latest));
+    } catch (StaleRevisionException e) {
+      throw e;
+    } catch (StorageException | ServiceException e) {
+      // The comparison stands. A later check registers the stamp.
+      LOG.debug("Cannot register the stamp of '{}': {}", target.name(), e.getMessage());
+      if (!isRegisteredAddress(reading.expected())) {
+        throw e;
+      }
+      witness.set(reading.expected());
+    }
+    probation.end();
+    return Verdict.ADMITTED;
+  }
+
+  private History stampIfWritable(Reading reading, History found) {
+    History next = found.next(servers.id());
+    try {
+      reading.entry().replace(next, now(), deadline);
+      return next;
+    } catch (StaleRevisionException e) {
+      throw e;
+    } catch (StorageException e) {
+      LOG.debug("Cannot stamp the instance '{}': {}", target.name(), e.getMessage());
+      return found;
+    }
+  }
+
+  /** Handles a database that lacks the expected stamp: a copy, or one that was rolled back. */
+  private Verdict verifyDivergence(Reading reading) {
+    probation.observe(target.address(), reading.registered(), reading.entry().history());
+    // After a rollback of both, the heartbeats come from servers that use this very database.
+    boolean sharedRollback = reading.isRolledBackWithStore();
+    boolean contested = !sharedRollback && probation.hasSeenHeartbeat();
+    boolean unused = sharedRollback || isUnusedByOthers();
+    if (!holdsData()) {
+      return verifyEmptyInstance(reading, contested, unused);
+    } else if (contested || !unused) {
+      return deferToOthers(contested);
+    }
+    return verifyRollback(reading);
+  }
+
+  private Verdict verifyEmptyInstance(Reading reading, boolean contested, boolean unused) {
+    if (unused) {
+      History replaced = branch(reading, Cause.REPLACEMENT);
+      register(reading, reading.expected().seen(replaced).movedTo(target.address()));
+      return Verdict.ADMITTED;
+    }
+    // Each server may have its own private database, on which no table can be placed meanwhile.
+    return target.shared() ? deferToOthers(contested) : Verdict.ADMITTED;
+  }
+
+  /** Does not offer to discard writes, because the other servers' database is healthy. */
+  private Verdict deferToOthers(boolean contested) {
+    return contested
+        ? refused(
+            "is not the database that another server has been using. Correct this server's files in etc/")
+        : pending("Its database lacks the last stamp, and other servers may still see it.");
+  }
+
+  /** Starts a timeline if the database can only have been rolled back in place. */
+  private Verdict verifyRollback(Reading reading) {
+    InstanceRecord expected = reading.expected();
+    History found = reading.entry().history();
+    boolean registeredAddress = isRegisteredAddress(expected);
+    if (found == null
+        ? !registeredAddress
+        : !found.identity().equals(expected.history().identity())) {
+      return refusedUnlessChosen("is another database");
+    } else if (found != null && expected.history().hasAbandoned(found)) {
+      return refusedUnlessChosen(
+          "is on a timeline that was abandoned at %s, and lacks the writes since then"
+              .formatted(Timelines.format(expected.history().current().started())));
+    } else if (!registeredAddress) {
+      return refusedUnlessChosen("is an outdated copy");
+    }
+    register(reading, expected.seen(branch(reading, Cause.ROLLBACK)));
+    LOG.warn(
+        "The database of the instance '{}' was rolled back, and now starts a new timeline."
+            + " Acknowledged writes may be lost. See health:check.",
+        target.name());
+    return Verdict.ADMITTED;
+  }
+
+  private History branch(Reading reading, Cause cause) {
+    History next = reading.expected().history().branch(reading.entry().history(), cause, now());
+    reading.entry().replace(next, now(), deadline);
+    probation.end();
+    return next;
+  }
+
+  private void register(Reading reading, InstanceRecord next) {
+    target.call(
+        store ->
+            store
+                .keyValues()
+                .update(
+                    Timelines.COLLECTION,
+                    target.name(),
+                    reading.revision(),
+                    next.encode(),
+                    deadline));
+    witness.set(next);
+  }
+
+  private @Nullable VersionedRow readRow() {
+    return target
+        .call(store -> store.keyValues().get(Timelines.COLLECTION, target.name(), deadline))
+        .orElse(null);
+  }
+
+  private Reading read(VersionedRow row) {
+    InstanceRecord registered = InstanceRecord.decode(row.value());
+    InstanceRecord expected =
+        witness
+            .get()
+            .filter(last -> registered.history().isBehind(last.history()))
+            .orElse(registered);
+    StorageEngine storage = target.storage();
+    return new Reading(
+        row.revision(), registered, expected, StampEntry.read(storage, target.name(), deadline));
+  }
+
+  private boolean hasNewTimeline(VersionedRow row) {
+    History registered = InstanceRecord.decode(row.value()).history();
+    return witness
+        .get()
+        .filter(last -> !last.history().knows(registered.current().id()))
+        .isPresent();
+  }
+
+  private boolean isUnusedByOthers() {
+    return probation.isQuiet() || !target.call(this::hasOtherServers);
+  }
+
+  /** Catches a server that is too slow to stamp. The reports in a copy of the home are stale. */
+  private boolean isReportedAsServing() {
+    return !isHome()
+        && servers.running(deadline).stream()
+            .anyMatch(server -> server.serving().contains(target.name()));
+  }
+
+  private boolean hasOtherServers(CoordinationStore store) {
+    return store.hasOtherServers(deadline);
+  }
+
+  private boolean holdsData() {
+    return isHome() || !contents.tablesOn(target.name(), deadline).isEmpty() || isInSwap();
+  }
+
+  /** The old copy of a swap on one server's private instance says nothing about the others'. */
+  private boolean isInSwap() {
+    return target.shared() && contents.isInSwap(target.name());
+  }
+
+  private boolean isHome() {
+    return metadata.isHome(target.name());
+  }
+
+  private boolean isRegisteredAddress(InstanceRecord record) {
+    return record.addresses().contains(target.address());
+  }
+
+  private Instant now() {
+    return clock.instant();
+  }
+
+  private Verdict pending(String reason) {
+    return Verdict.pending(
+        "The backend instance '%s' is being verified. %s".formatted(target.name(), reason));
+  }
+
+  private Verdict refusedUnlessChosen(String finding) {
+    return refused(
+        ("%s. Correct the files in etc/, or put the right database back. To serve this one anyway,"
+                + " run instance:accept %s --discard-writes")
+            .formatted(finding, target.name()));
+  }
+
+  private Verdict refused(String findingAndRemedy) {
+    return Verdict.refused(
+        "The backend instance '%s' is refused: %s %s."
+            .formatted(target.name(), target.describe(), findingAndRemedy));
+  }
+}

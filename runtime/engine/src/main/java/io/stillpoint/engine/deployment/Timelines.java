@@ -1,0 +1,299 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.error.TransientException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceProperties;
+import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.deployment.timeline.History;
+import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.engine.deployment.timeline.StampEntry;
+import io.stillpoint.engine.deployment.timeline.Timeline;
+import io.stillpoint.engine.deployment.timeline.Witness;
+import io.stillpoint.protocol.error.InstanceFailure;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.support.concurrent.Retry;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Lets an instance serve only while its database is the registered one, on the registered timeline
+ * (OPS-17). An instance in memory has no history, and always may. See docs/internals/timelines.md.
+ *
+ * <p>Methods that take a deadline block, and fail as {@link Metadata} does. Thread-safe.
+ */
+@Component(service = Timelines.class)
+public final class Timelines {
+  /** How often each server verifies and stamps each instance. */
+  public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  private static final Duration MAX_STAMP_AGE = Duration.ofMinutes(1);
+
+  static final String COLLECTION = "instance";
+
+  /** A check starts over whenever another server stamps the instance at the same time. */
+  private static final Retry RETRY = Retry.on(StaleRevisionException.class).atMost(20);
+
+  /** What precedes the path in a URL, such as {@code file://} or {@code jdbc:h2:}. */
+  private static final Pattern URL_SCHEME = Pattern.compile("(\\w+:)+(//)?");
+
+  private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final ServerRegistry servers;
+  private final InstanceContents contents;
+  private final @Nullable Path folder;
+  private final Map<String, Tracked> instances = new ConcurrentHashMap<>();
+
+  /** What this server remembers of an instance. The lock admits one check at a time. */
+  private record Tracked(Witness witness, Probation probation, Lock lock) {}
+
+  /**
+   * The database to check.
+   *
+   * @param address identifies the place of the database among all servers
+   * @param stores leases the metadata store
+   */
+  record Target(
+      InstanceProperties properties,
+      StorageEngine storage,
+      String address,
+      Supplier<Lease<CoordinationStore>> stores) {
+    String name() {
+      return properties.name();
+    }
+
+    boolean shared() {
+      return properties.updateMode() == UpdateMode.OVERLAPPING;
+    }
+
+    String describe() {
+      return properties.location().isEmpty() ? "its database" : properties.location();
+    }
+
+    /** Leases for one call, so that a slow database cannot hold up a move of the store. */
+    <T> T call(Function<CoordinationStore, T> call) {
+      try (Lease<CoordinationStore> store = stores.get()) {
+        return call.apply(store.service());
+      }
+    }
+  }
+
+  @Activate
+  public Timelines(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference ServerRegistry servers,
+      @Reference InstanceContents contents,
+      @Reference ServerFolder folder) {
+    this.backends = backends;
+    this.metadata = metadata;
+    this.servers = servers;
+    this.contents = contents;
+    this.folder = folder.path();
+  }
+
+  /**
+   * Returns the history that this server last verified for an instance. It is empty for an instance
+   * in memory, and until the first stamp. Does not block.
+   */
+  public Optional<History> history(String instance) {
+    return lastVerified(instance).map(InstanceRecord::history);
+  }
+
+  /** Returns the timeline that an instance's last rollback began, until it is acknowledged. */
+  public Optional<Timeline> unacknowledgedRollback(String instance) {
+    return lastVerified(instance).flatMap(InstanceRecord::unacknowledgedRollback);
+  }
+
+  /**
+   * Returns whether an instance has had no new stamp for so long that a restore could be missed.
+   */
+  public boolean isStampOverdue(String instance) {
+    Tracked known = instances.get(instance);
+    return known != null && known.witness().isUnchangedFor(MAX_STAMP_AGE);
+  }
+
+  private Optional<InstanceRecord> lastVerified(String instance) {
+    return Optional.ofNullable(instances.get(instance)).flatMap(known -> known.witness().get());
+  }
+
+  /** Verifies and stamps an instance that is serving, and withdraws its admission if it fails. */
+  public void review(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      if (lease.properties().durable()) {
+        decide(lease, TimelineCheck::verify, deadline);
+      }
+    }
+  }
+
+  /**
+   * Makes sure that this server's database is the registered one before it gets a table. An empty
+   * instance may serve before its first stamp, or while another server has a private one of that
+   * name.
+   */
+  public void registerIfNecessary(String instance, Deadline deadline) {
+    boolean mayBeAnothers = metadata.isShared() && !backends.isShared(instance);
+    if (backends.isServing(instance) && (mayBeAnothers || history(instance).isEmpty())) {
+      review(instance, deadline);
+    }
+  }
+
+  /** Returns the verdict on a leased instance, which need not be admitted. */
+  Verdict verify(Lease<StorageEngine> lease, Deadline deadline) {
+    if (!lease.properties().durable()) {
+      instances.remove(lease.properties().name());
+      return Verdict.ADMITTED;
+    }
+    return check(lease, TimelineCheck::verify, deadline);
+  }
+
+  /** Forgets what this server has verified, because it is starting on another metadata store. */
+  void forgetAll(Path dataFolder) {
+    instances.clear();
+    Witness.deleteAll(dataFolder);
+  }
+
+  /** Returns whether a database has the last stamp that this server has verified, if any. */
+  boolean isUpToDate(String instance, StorageEngine candidate, Deadline deadline) {
+    History expected = history(instance).orElse(null);
+    if (expected == null) {
+      return true;
+    }
+    History found = StampEntry.read(candidate, instance, deadline).history();
+    return found != null && found.continues(expected);
+  }
+
+  /**
+   * Starts a new timeline on an instance's refused database, which the control plane then admits.
+   *
+   * @throws ServiceException if the instance is not connected, or has been admitted meanwhile
+   */
+  public void choose(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.admission().lease(instance)) {
+      if (lease == null) {
+        throw ServiceException.validation("The instance has just changed. See backend:list.");
+      }
+      decide(lease, TimelineCheck::choose, deadline);
+    }
+  }
+
+  /** Ends the warning about a serving instance's rollbacks, on all servers. */
+  public void acknowledge(String instance, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(instance)) {
+      check(lease, TimelineCheck::acknowledge, deadline);
+    }
+  }
+
+  /** Applies a verdict before the next check begins, so that it cannot overwrite a later one. */
+  private void decide(
+      Lease<StorageEngine> lease, Function<TimelineCheck, Verdict> action, Deadline deadline) {
+    check(
+        lease,
+        check -> {
+          Verdict verdict = action.apply(check);
+          backends.admission().decide(lease, verdict);
+          return verdict;
+        },
+        deadline);
+  }
+
+  private <T> T check(
+      Lease<StorageEngine> lease, Function<TimelineCheck, T> action, Deadline deadline) {
+    Target target = target(lease);
+    Tracked known =
+        instances.computeIfAbsent(
+            target.name(),
+            name ->
+                new Tracked(
+                    new Witness(folder, name, backends.clock()),
+                    new Probation(backends.clock()),
+                    new ReentrantLock()));
+    acquire(known.lock(), target.name(), deadline);
+    try {
+      return RETRY.call(
+          deadline,
+          () ->
+              action.apply(
+                  new TimelineCheck(
+                      backends.clock(),
+                      metadata,
+                      servers,
+                      contents,
+                      target,
+                      known.witness(),
+                      known.probation(),
+                      deadline)));
+    } finally {
+      known.lock().unlock();
+    }
+  }
+
+  private static void acquire(Lock lock, String instance, Deadline deadline) {
+    try {
+      if (lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+        return;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw InstanceFailure.attribute(
+        instance,
+        new TransientException("The instance '" + instance + "' is still being verified."));
+  }
+
+  private Target target(Lease<StorageEngine> lease) {
+    InstanceProperties instance = lease.properties();
+    return new Target(
+        instance,
+        lease.service(),
+        address(instance),
+        () -> metadata.leaseToVerify(instance.name()));
+  }
+
+  /**
+   * The same path names a different file on each server. A path within the data folder stays the
+   * same when the folder moves.
+   */
+  private String address(InstanceProperties instance) {
+    if (instance.updateMode() == UpdateMode.OVERLAPPING || folder == null) {
+      return instance.location();
+    }
+    return servers.id() + ":" + withoutFolder(instance.location(), folder);
+  }
+
+  /** Removes a folder from the start of the path in a location, which may be a URL. */
+  static String withoutFolder(String location, Path folder) {
+    Matcher scheme = URL_SCHEME.matcher(location);
+    int path = scheme.lookingAt() ? scheme.end() : 0;
+    return location.startsWith(folder + File.separator, path)
+        ? location.substring(0, path) + location.substring(path + folder.toString().length())
+        : location;
+  }
+
+  /** Formats a time for the operator. */
+  public static String format(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

@@ -1,0 +1,55 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.catalog.CatalogContents;
+import io.stillpoint.engine.catalog.DefinitionCache;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
+import io.stillpoint.engine.table.recovery.Inventory;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/** Wires one server's components of the deployment and catalog layers, as Felix does. */
+public final class TestDeployment {
+  public final InstanceIdentities identities;
+  public final HomeLocator homeLocator;
+  public final Metadata metadata;
+  public final ServerRegistry servers;
+  public final NameRegistry registry;
+  public final InstanceContents contents;
+  public final Timelines timelines;
+  public final KnownTimelines knownTimelines;
+  public final InstanceVerifier verifier;
+  public final DefinitionCache definitions;
+  public final PlacementRules placementRules;
+  public final Inventory inventory;
+
+  private TestDeployment(BackendDirectory backends, HomeName homeName, Path path) {
+    ServerFolder folder = new ServerFolder(path);
+    identities = new InstanceIdentities(backends, homeName, folder);
+    homeLocator = new HomeLocator(backends, homeName, identities, folder);
+    metadata = new Metadata(backends, homeName, homeLocator);
+    servers = new ServerRegistry(backends, metadata, folder);
+    registry = new NameRegistry(metadata, identities);
+    contents = new CatalogContents(metadata, registry);
+    timelines = new Timelines(backends, metadata, servers, contents, folder);
+    knownTimelines = new KnownTimelines(backends, timelines);
+    verifier =
+        new InstanceVerifier(
+            backends, metadata, identities, homeLocator, timelines, contents, folder);
+    definitions = new DefinitionCache();
+    placementRules = new PlacementRules(backends, metadata, servers, timelines);
+    inventory = new Inventory(backends, metadata, registry, definitions);
+  }
+
+  /** Wires a server that has no data folder. */
+  public static TestDeployment on(BackendDirectory backends, Supplier<String> home) {
+    return new TestDeployment(backends, new HomeName(home, moved -> {}), null);
+  }
+
+  /** Wires a server that follows a move of the metadata store. */
+  public static TestDeployment on(BackendDirectory backends, SettingsSource settings, Path folder) {
+    return new TestDeployment(backends, new HomeName(settings), folder);
+  }
+}

@@ -1,0 +1,32 @@
+package io.stillpoint.engine.deployment.timeline;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.engine.deployment.timeline.Timeline.Cause;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/** Covers a history that has more timelines than it keeps. TimelinesTest covers the usual ones. */
+class HistoryTest {
+  private final History first = History.first(Instant.EPOCH);
+  private final History full = afterRollbacks(first, 150);
+
+  @Test
+  void takesEvictedTimelineForAnEarlierOne() {
+    assertFalse(full.isBehind(first));
+  }
+
+  @Test
+  void noticesThatTheMetadataStoreHasLostATimeline() {
+    assertTrue(full.isBehind(afterRollbacks(full, 1)));
+  }
+
+  private static History afterRollbacks(History start, int count) {
+    History history = start;
+    for (int i = 0; i < count; i++) {
+      history = history.branch(history, Cause.ROLLBACK, Instant.EPOCH);
+    }
+    return history;
+  }
+}
