@@ -28,18 +28,24 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The manifest of one uninterrupted history of a table, for point-in-time recovery. It consists of
  * cycles: each is a full copy of the table, called its base, and the changes that follow it.
  *
- * @param id the start time in epoch milliseconds and a random suffix
+ * <p>After a rollback, a table continues in a {@linkplain #branch branch}. An archive and its
+ * branches each have their own manifest, but share one folder of immutable files.
+ *
+ * @param id the start time in epoch milliseconds and a random suffix. A branch adds a second suffix
  * @param version the number of passes that have updated it
  * @param table DELETING once the archive is {@linkplain #isFinal final}
  * @param latest the cycles hold every write before this time, and no such write can still commit
  * @param cycles at least one, oldest first
  * @param position ranks the latest time among the table's backups and archives
  * @param clockFaults the periods whose times do not tell what the table held
+ * @param branchedAt where the table's other archives ended when this branch began, or null if this
+ *     is no branch
  * @param archivedUntil the latest time in the stored manifest. A {@link Heartbeat} may have
  *     advanced {@code latest} beyond it, to which the same items belong
  */
@@ -51,10 +57,14 @@ record Archive(
     List<Cycle> cycles,
     Position position,
     ClockFaults clockFaults,
+    @Nullable Instant branchedAt,
     Instant archivedUntil)
     implements RestoreSource {
   static final String ROOT = "continuous/";
   static final String MANIFEST = "archive.json";
+
+  private static final char BRANCH_SEPARATOR = '_';
+  private static final int BRANCH_SUFFIX_LENGTH = 8;
 
   /** Also stands for the layout of the files, which {@link ItemVersion} defines. */
   private static final int FORMAT = 2;
@@ -68,7 +78,8 @@ record Archive(
               fields.required("latest", ISO_TIME, Archive::latest),
               fields.required("cycles", listOf(objectOf(Cycle.LAYOUT)), Archive::cycles),
               fields.required("position", objectOf(Position.LAYOUT), Archive::position),
-              fields.inline(ClockFaults.LAYOUT, Archive::clockFaults));
+              fields.inline(ClockFaults.LAYOUT, Archive::clockFaults),
+              fields.optional("branchedAt", ISO_TIME, Archive::branchedAt));
 
   static final RecordCodec<Archive> CODEC =
       RecordCodec.checksummed("archive manifest", FORMAT, LAYOUT);
@@ -87,8 +98,9 @@ record Archive(
       Instant latest,
       List<Cycle> cycles,
       Position position,
-      ClockFaults clockFaults) {
-    this(id, version, table, latest, cycles, position, clockFaults, latest);
+      ClockFaults clockFaults,
+      @Nullable Instant branchedAt) {
+    this(id, version, table, latest, cycles, position, clockFaults, branchedAt, latest);
   }
 
   /** Returns this archive of a table that is known to have had no write until a later time. */
@@ -104,6 +116,7 @@ record Archive(
         cycles,
         position.withSequence(WriteTimes.of(time)),
         clockFaults,
+        branchedAt,
         archivedUntil);
   }
 
@@ -115,11 +128,49 @@ record Archive(
         now,
         List.of(Cycle.start(now)),
         position,
-        ClockFaults.NONE);
+        ClockFaults.NONE,
+        null);
+  }
+
+  /**
+   * Continues a manifest that a rollback has brought back under a new ID, so that the one in the
+   * store keeps the lost writes. The branch makes a new base copy, because not every restore leaves
+   * a table and its log at the same instant. Until that is ready, the inherited base serves.
+   *
+   * @param stored the later manifest that the store has under this ID
+   * @param othersEnd the latest time of the table's archives
+   * @return empty if the files of this manifest may have expired
+   */
+  Optional<Archive> branch(Archive stored, Position newPosition, Instant othersEnd, Instant now) {
+    List<Cycle> inherited = new ArrayList<>(cycles);
+    inherited.removeIf(cycle -> cycle.started() < stored.cycles.get(0).started());
+    if (inherited.isEmpty() || inherited.get(0).isCopying() || stored.window(now).isEmpty()) {
+      return Optional.empty();
+    }
+    if (!newest().isCopying()) {
+      inherited.add(newest().successor(now));
+    }
+    String suffix = UUID.randomUUID().toString().substring(0, BRANCH_SUFFIX_LENGTH);
+    return Optional.of(
+        new Archive(
+            rootOf(id) + BRANCH_SEPARATOR + suffix,
+            0,
+            withoutFinalMarker(table),
+            latest,
+            inherited,
+            newPosition,
+            clockFaults,
+            Collections.min(List.of(othersEnd, now))));
+  }
+
+  /** Returns whether the table was on another history at a time, which this one has replaced. */
+  boolean branchedAfter(Instant time) {
+    return branchedAt != null && !time.isAfter(branchedAt);
   }
 
   Archive at(Position newPosition) {
-    return new Archive(id, version, table, latest, cycles, newPosition, clockFaults, archivedUntil);
+    return new Archive(
+        id, version, table, latest, cycles, newPosition, clockFaults, branchedAt, archivedUntil);
   }
 
   @Override
@@ -154,6 +205,22 @@ record Archive(
   @Override
   public String folder() {
     return tableFolder(table.account(), table.name()) + id + "/";
+  }
+
+  /** Returns the folder that has the files of the cycles. */
+  String dataFolder() {
+    return dataFolderOf(folder());
+  }
+
+  /** Like {@link #dataFolder}, for an archive whose manifest may be unreadable. */
+  static String dataFolderOf(String folder) {
+    SourceFolder parts = SourceFolder.parse(folder);
+    return tableFolder(parts.account(), parts.table()) + rootOf(parts.id()) + "/";
+  }
+
+  private static String rootOf(String id) {
+    int separator = id.indexOf(BRANCH_SEPARATOR);
+    return separator < 0 ? id : id.substring(0, separator);
   }
 
   Cycle newest() {

@@ -299,8 +299,8 @@ public final class ArchiveCheck extends Check {
       }
       List<Cycle> cycles =
           archive.cycles().subList(archive.cycleAt(start.latest()), archive.cycles().size());
-      files.addAll(cycles.get(0).base().files(store, archive.folder()));
-      cycles.forEach(cycle -> files.addAll(cycle.log().files(store, archive.folder())));
+      files.addAll(cycles.get(0).base().files(store, archive.dataFolder()));
+      cycles.forEach(cycle -> files.addAll(cycle.log().files(store, archive.dataFolder())));
       phase = files.isEmpty() ? Phase.COMPARING : Phase.READING_ARCHIVE;
     }
 

@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -25,9 +27,9 @@ final class ArchiveCleaner {
   /**
    * Cleans every archive in a store.
    *
-   * @param active the folders of archives that still grow, however far they trail
+   * @param kept the folders of archives that do not expire, however far they trail
    */
-  static void clean(BackupStore store, Set<String> active, Instant now) {
+  static void clean(BackupStore store, Set<String> kept, Instant now) {
     // The recovery period of a lost deployment's tables stops at its last save.
     Map<TableId, Instant> lastSeen = new HashMap<>();
     List<SavedState> states = SavedState.loadAll(store);
@@ -36,23 +38,30 @@ final class ArchiveCleaner {
     }
     Set<TableId> stalled = stalledTables(store, states, now);
     UnaryOperator<Archive> extender = Heartbeat.extender(store);
-    for (String folder : store.folders(Archive.ROOT, 3)) {
-      try {
-        Archive.load(store, folder)
-            .map(extender)
-            .ifPresent(
-                archive ->
-                    clean(
-                        store,
-                        archive,
-                        archive.isExpired(now)
-                            && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
-                            && !stalled.contains(archive.table().id())
-                            && !active.contains(folder)));
-      } catch (BackupException e) {
-        LOG.warn("Cannot delete the expired files of {}: {}", folder, e.getMessage());
-      }
-    }
+    Predicate<Archive> expired =
+        archive ->
+            archive.isExpired(now)
+                && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
+                && !stalled.contains(archive.table().id())
+                && !kept.contains(archive.folder());
+    Map<String, List<String>> byDataFolder =
+        store.folders(Archive.ROOT, 3).stream()
+            .collect(Collectors.groupingBy(Archive::dataFolderOf));
+    byDataFolder.forEach(
+        (data, folders) -> {
+          try {
+            List<Archive> sharing =
+                folders.stream()
+                    .flatMap(folder -> Archive.load(store, folder).stream())
+                    .map(extender)
+                    .toList();
+            if (!sharing.isEmpty()) {
+              clean(store, data, sharing, expired);
+            }
+          } catch (BackupException e) {
+            LOG.warn("Cannot delete the expired files of {}: {}", data, e.getMessage());
+          }
+        });
   }
 
   /**
@@ -76,14 +85,24 @@ final class ArchiveCleaner {
     return stalled;
   }
 
-  private static void clean(BackupStore store, Archive archive, boolean expired) {
-    String oldest = archive.folder() + archive.cycles().get(0).started();
-    store.folders(archive.folder()).stream()
-        .filter(cycle -> expired || cycle.compareTo(oldest) < 0)
+  /** Cleans an archive and its branches, which share the files in one folder. */
+  private static void clean(
+      BackupStore store, String data, List<Archive> sharing, Predicate<Archive> expired) {
+    Optional<String> oldestNeeded =
+        sharing.stream()
+            .filter(expired.negate())
+            .map(archive -> data + archive.cycles().get(0).started())
+            .min(String::compareTo);
+    store.folders(data).stream()
+        .filter(cycle -> oldestNeeded.isEmpty() || cycle.compareTo(oldestNeeded.get()) < 0)
         .forEach(cycle -> delete(store, cycle));
-    if (expired) {
-      // The manifest goes last, so that the next run finishes an interrupted deletion.
-      delete(store, archive.folder());
+    // The manifests go last, so that the next run finishes an interrupted deletion.
+    for (Archive archive : sharing.stream().filter(expired).toList()) {
+      if (oldestNeeded.isPresent() && archive.folder().equals(data)) {
+        store.delete(data + Archive.MANIFEST);
+      } else {
+        delete(store, archive.folder());
+      }
     }
   }
 

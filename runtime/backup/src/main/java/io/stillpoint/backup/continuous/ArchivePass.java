@@ -108,8 +108,8 @@ final class ArchivePass {
         new Cycle(
             current.started(),
             ready,
-            current.base().append(store, archive.folder(), items),
-            current.log().append(store, archive.folder(), changes)));
+            current.base().append(store, archive.dataFolder(), items),
+            current.log().append(store, archive.dataFolder(), changes)));
     // A final archive gets no more passes, so it must already be able to restore its latest time.
     boolean hasUsableBase = !cycles.get(0).ready().isAfter(toMillis(latest));
     boolean isFinal = ended && hasUsableBase;
@@ -121,7 +121,8 @@ final class ArchivePass {
             toMillis(latest),
             cycles,
             archive.position().withSequence(WriteTimes.of(toMillis(latest))),
-            clockFaults(cycles.get(0)));
+            clockFaults(cycles.get(0)),
+            archive.branchedAt());
     return new ArchiverState(next, location, server, next.newest().isCopying() ? cursor : null);
   }
 

@@ -56,7 +56,7 @@ final class Archiver implements TablePoller.Task {
   private volatile @Nullable Complete complete;
 
   /** A new archive whose first commit failed. Reusing it keeps retries from filling the store. */
-  private @Nullable Archive starting;
+  private @Nullable ArchiverState starting;
 
   /**
    * What the last run has continued, or null if it has neither committed a pass nor found that none
@@ -80,6 +80,16 @@ final class Archiver implements TablePoller.Task {
     Continuation(Archive archive, TableHandle copy) {
       this(archive.id(), copy.instance(), copy.revision());
     }
+  }
+
+  /** How the archive in the store relates to the table's checkpoint. */
+  private enum Continuity {
+    /** The table's log continues the archive. */
+    INTACT,
+    /** The log continues the checkpoint, but the store has a history that the database has lost. */
+    FORKED,
+    /** The log has a gap, or the store has nothing to continue. */
+    BROKEN
   }
 
   private record Complete(Archive archive, TableHandle copy) {}
@@ -172,15 +182,15 @@ final class Archiver implements TablePoller.Task {
     BackupStore store = context.stores().store(location);
     context.ownerCheck().accept(store);
     if (seen.checkpoint().state().isEmpty()) {
-      return start(seen, store, location);
+      return start(seen, store, location, Optional.empty());
     }
     ArchiverState state = ArchiverState.decode(seen.checkpoint().state());
     // This comes first, so that the published manifest stays current while another server archives.
-    boolean resumable = canResume(state, seen, store, location);
+    Continuity continuity = compare(state, seen, store, location);
     boolean interrupted = !new Continuation(state.archive(), seen.copy()).equals(last);
     boolean mayBeComplete =
         idle
-            && resumable
+            && continuity == Continuity.INTACT
             && !needsPass(state, seen, store)
             && withPosition(state, seen, store, interrupted).equals(state);
     if (mayBeComplete && isComplete(state.archive(), seen.checkpoint().nextChunk(), seen.copy())) {
@@ -193,9 +203,12 @@ final class Archiver implements TablePoller.Task {
       progress.abandon();
       return INTERVAL;
     }
-    return resumable
-        ? advance(withPosition(state, seen, store, interrupted), seen, store, location, idle)
-        : start(seen, store, location);
+    return switch (continuity) {
+      case INTACT ->
+          advance(withPosition(state, seen, store, interrupted), seen, store, location, idle);
+      case FORKED -> start(seen, store, location, Optional.of(state.archive()));
+      case BROKEN -> start(seen, store, location, Optional.empty());
+    };
   }
 
   /** Returns whether the manifest must change although the table may have had no write. */
@@ -236,19 +249,18 @@ final class Archiver implements TablePoller.Task {
   }
 
   /**
-   * Returns whether the table's log continues the archive in the store. Also updates {@link
-   * #published}.
+   * Compares the table's checkpoint with the archive in the store. Also updates {@link #published}.
    *
    * @throws BackupException if the store lacks files; it may only be unmounted, so the log is kept
    *     for it
    */
-  private boolean canResume(
+  private Continuity compare(
       ArchiverState state, Observation seen, BackupStore store, String location) {
     Archive archive = state.archive();
     if (ChangeLogSettings.of(archive.table()).recoveryId()
         != ChangeLogSettings.of(seen.table()).recoveryId()) {
       // Recovery was disabled and enabled again, so the log has a gap.
-      return false;
+      return Continuity.BROKEN;
     }
     Optional<Archive> stored = Archive.load(store, archive.folder());
     if (stored.isEmpty()) {
@@ -260,16 +272,22 @@ final class Archiver implements TablePoller.Task {
                 + ". Bring the files back, or disable and enable point-in-time recovery.");
       }
       // The operator has configured another store, or the archive has expired.
-      return false;
+      return Continuity.BROKEN;
     }
     published = stored.get();
     if (published.version() < archive.version()) {
       requireFiles(archive, store);
     }
-    // A store that is ahead means that the database was restored. Its history now differs from the
-    // archive's.
-    return published.version() <= archive.version()
-        && seen.checkpoint().nextChunk() <= seen.head().next();
+    if (seen.checkpoint().nextChunk() > seen.head().next()) {
+      return Continuity.BROKEN;
+    }
+    return hasForked(archive, published) ? Continuity.FORKED : Continuity.INTACT;
+  }
+
+  /** A manifest is committed before it is published, so only a rollback puts the store ahead. */
+  private static boolean hasForked(Archive committed, Archive stored) {
+    return stored.version() > committed.version()
+        || (stored.version() == committed.version() && !stored.cycles().equals(committed.cycles()));
   }
 
   /**
@@ -280,8 +298,8 @@ final class Archiver implements TablePoller.Task {
     for (Cycle cycle : archive.cycles()) {
       if (!requireNonNull(published).cycles().contains(cycle)) {
         // Listing a chain fails if one of its files is missing.
-        cycle.base().files(store, archive.folder());
-        cycle.log().files(store, archive.folder());
+        cycle.base().files(store, archive.dataFolder());
+        cycle.log().files(store, archive.dataFolder());
       }
     }
   }
@@ -305,28 +323,58 @@ final class Archiver implements TablePoller.Task {
     return state.with(archive.at(position.withTimeline(seen.timeline())));
   }
 
-  private Archive newArchive(Observation seen, BackupStore store) {
-    Position position =
-        new Predecessors(store, table, context.heartbeats()::extend)
-            .next(context.deployment().get());
-    return Archive.start(seen.table(), context.clock().instant(), position);
+  /** Branches off at the checkpoint if that is possible, or else starts at the head of the log. */
+  private ArchiverState planStart(
+      Observation seen, BackupStore store, String location, Optional<Archive> forked) {
+    Predecessors predecessors =
+        new Predecessors(store, table, each -> context.heartbeats().extend(each, store));
+    Position position = predecessors.next(context.deployment().get());
+    Instant now = context.clock().instant();
+    if (forked.isPresent() && seen.head().first() <= seen.checkpoint().nextChunk()) {
+      Archive stored = context.heartbeats().extend(requireNonNull(published), store);
+      Instant othersEnd = predecessors.lastArchivedTime().orElse(stored.latest());
+      Optional<Archive> branch = forked.get().branch(stored, position, othersEnd, now);
+      if (branch.isPresent() && hasFiles(branch.get(), store)) {
+        return new ArchiverState(branch.get(), location, context.server(), null);
+      }
+    }
+    Archive empty = Archive.start(seen.table(), now, position);
+    return new ArchiverState(empty, location, context.server(), null);
   }
 
-  /** Publishes and commits a new, empty archive. Returns the pause before the next run. */
-  private Duration start(Observation seen, BackupStore store, String location) {
+  private boolean hasFiles(Archive archive, BackupStore store) {
+    try {
+      requireFiles(archive, store);
+      return true;
+    } catch (BackupException e) {
+      if (e.isRetryable()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /**
+   * Publishes and commits a new archive. Returns the pause before the next run.
+   *
+   * @param forked the checkpoint's manifest, if the new archive may continue it
+   */
+  private Duration start(
+      Observation seen, BackupStore store, String location, Optional<Archive> forked) {
     progress.abandon();
     SavedState.requireReadable(store);
-    boolean retry = starting != null;
-    Archive archive = starting != null ? starting : newArchive(seen, store);
+    Optional<ArchiverState> earlier =
+        Optional.ofNullable(starting).filter(attempt -> attempt.store().equals(location));
+    ArchiverState first = earlier.orElseGet(() -> planStart(seen, store, location, forked));
+    Archive archive = first.archive();
     archive.publish(store);
-    starting = archive;
-    if (commit(
-        seen.checkpoint(),
-        seen.head().next(),
-        new ArchiverState(archive, location, context.server(), null))) {
+    starting = first;
+    long nextChunk =
+        archive.branchedAt() != null ? seen.checkpoint().nextChunk() : seen.head().next();
+    if (commit(seen.checkpoint(), nextChunk, first)) {
       published = archive;
       LOG.info("Started the archive {} for point-in-time recovery", archive.folder());
-    } else if (!retry) {
+    } else if (earlier.isEmpty()) {
       // After a retry, the earlier commit may be the one that won.
       ArchiveCleaner.delete(store, archive.folder());
     }

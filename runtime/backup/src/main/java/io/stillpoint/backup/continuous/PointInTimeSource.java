@@ -56,10 +56,10 @@ final class PointInTimeSource implements ItemSource {
                         "The archive " + folder + " no longer covers " + time + "."));
     int first = archive.cycleAt(time);
     List<ArchiveFile> files =
-        new ArrayList<>(archive.cycles().get(first).base().files(store, folder));
+        new ArrayList<>(archive.cycles().get(first).base().files(store, archive.dataFolder()));
     // While a backlog is archived, records can land in any later cycle.
     for (Cycle cycle : archive.cycles().subList(first, archive.cycles().size())) {
-      List<ArchiveFile> log = cycle.log().files(store, folder);
+      List<ArchiveFile> log = cycle.log().files(store, archive.dataFolder());
       log.stream().filter(file -> file.time() < end).forEach(files::add);
       if (log.stream().anyMatch(file -> file.time() >= end)) {
         break;

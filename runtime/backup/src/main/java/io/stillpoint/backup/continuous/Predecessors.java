@@ -42,6 +42,14 @@ public final class Predecessors {
     return new Position(deployment, lastSave, null, nextEra(), 0, null);
   }
 
+  /** Returns the latest time of any of the table's archives. */
+  Optional<Instant> lastArchivedTime() {
+    return ofTable.stream()
+        .filter(source -> source instanceof Archive)
+        .map(RestoreSource::time)
+        .max(Instant::compareTo);
+  }
+
   private long nextEra() {
     return ofName.stream().mapToLong(RestoreSource::era).max().orElse(0) + 1;
   }

@@ -92,7 +92,17 @@ public final class TableArchives {
         .toList();
   }
 
-  private Optional<RecoveryWindow> select(List<Archive> candidates, @Nullable Instant time) {
+  /**
+   * Prefers the archives that recorded a time to the branches that began later. A branch lacks the
+   * writes that its rollback has lost, although the table had them at that time.
+   */
+  private static List<Archive> servedAt(Instant time, List<Archive> covering) {
+    List<Archive> served = covering.stream().filter(each -> !each.branchedAfter(time)).toList();
+    return served.isEmpty() ? covering : served;
+  }
+
+  private Optional<RecoveryWindow> select(List<Archive> covering, @Nullable Instant time) {
+    List<Archive> candidates = time == null ? covering : servedAt(time, covering);
     if (time != null && candidates.size() > 1) {
       // An archive that was continued also spans the times at which another history was served.
       throw Resolver.competingHistories(candidates);

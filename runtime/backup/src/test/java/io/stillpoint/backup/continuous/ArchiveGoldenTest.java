@@ -39,7 +39,8 @@ class ArchiveGoldenTest {
           new Position("d1", null, null, 2, 77, null),
           new ClockFaults(
               List.of(new ClockFaults.Period(day(1), day(2))),
-              List.of(new ClockFaults.Period(day(3), day(4)))));
+              List.of(new ClockFaults.Period(day(3), day(4)))),
+          null);
 
   @Test
   void manifest() {

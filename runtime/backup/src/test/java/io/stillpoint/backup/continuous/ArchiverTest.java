@@ -341,6 +341,63 @@ class ArchiverTest {
   }
 
   @Test
+  @Tag("BKP-12")
+  void restoresTimesBetweenRollbackAndNextPass() {
+    write(1, "before the rollback");
+    loseOnePass();
+    write(2, "while nobody archives");
+    logs.withLog(TABLE, log -> logs.sequencer().catchUp(log, TableData.defaultDeadline()));
+    Set<Map<String, AttributeValue>> expected = Set.copyOf(items.values());
+    clock.advance(Duration.ofSeconds(1));
+    Instant time = clock.instant();
+    clock.advance(Duration.ofSeconds(1));
+
+    Archive branch = archive().archive();
+
+    assertRestores(new Point(branch, expected), time);
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void keepsFilesOfExpiredArchiveUntilItsBranchExpires() {
+    write(1, "before the rollback");
+    Archive parent = loseOnePass();
+    archive();
+    clock.advance(Duration.ofDays(4));
+    Point branch = archive();
+
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
+
+    assertEquals(Optional.empty(), Archive.load(stores.store(), parent.folder()));
+    assertRestores(branch);
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant().plus(Duration.ofDays(4)));
+    assertEquals(List.of(), stores.store().list(Archive.ROOT));
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void startsAfreshAfterRollbackIfArchiveHasExpired() {
+    write(1, "before the rollback");
+    Archive parent = loseOnePass();
+    clock.advance(Duration.ofDays(4));
+
+    Point point = archive();
+
+    assertNotEquals(parent.dataFolder(), point.archive().dataFolder());
+    assertRestores(point);
+  }
+
+  /** Sets the checkpoint back, and returns the later manifest that the store has. */
+  private Archive loseOnePass() {
+    archive();
+    ArchiveCheckpoint backup = logs.withLog(TABLE, ArchiveCheckpoint::read);
+    Archive lost = archive().archive();
+    logs.withLog(
+        TABLE, log -> ArchiveCheckpoint.read(log).replace(log, backup.nextChunk(), backup.state()));
+    return lost;
+  }
+
+  @Test
   void detectsEveryDamagedMissingOrSwappedFile() {
     for (int key = 0; key < 3; key++) {
       write(key, "value");
@@ -407,14 +464,22 @@ class ArchiverTest {
   }
 
   private ItemSource prepare(Point point) {
-    ItemSource source =
-        new PointInTimeSource(stores.store(), point.archive().folder(), point.archive().latest());
+    return prepare(point, point.archive().latest());
+  }
+
+  private ItemSource prepare(Point point, Instant time) {
+    ItemSource source = new PointInTimeSource(stores.store(), point.archive().folder(), time);
     assertTrue(source.prepare(Deadline.after(Duration.ofMinutes(1))));
     return source;
   }
 
   private void assertRestores(Point point) {
-    try (SourceCursor cursor = new SourceCursor(prepare(point), SourceCursor.Checkpoint.START)) {
+    assertRestores(point, point.archive().latest());
+  }
+
+  private void assertRestores(Point point, Instant time) {
+    try (SourceCursor cursor =
+        new SourceCursor(prepare(point, time), SourceCursor.Checkpoint.START)) {
       assertEquals(
           point.items(),
           Stream.generate(cursor::next)

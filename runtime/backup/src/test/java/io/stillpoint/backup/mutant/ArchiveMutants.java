@@ -49,10 +49,12 @@ final class ArchiveMutants {
                 "continues an archive after a database restore",
                 ARCHIVE + "startsAnotherArchiveAfterDatabaseIsRestored",
                 "DDB-6/fork")
-            .edit(
-                "backup/continuous/Archiver.java",
-                "published.version() <= archive.version()",
-                "true"),
+            .edit("backup/continuous/Archiver.java", "hasForked(archive, published)", "false"),
+        Mutant.ofEngine(
+                "archives from the head of the log after a rollback",
+                ARCHIVE + "restoresTimesBetweenRollbackAndNextPass",
+                "DDB-6/restored")
+            .edit("backup/continuous/Archiver.java", "archive.branchedAt() != null", "false"),
         Mutant.ofEngine(
                 "reuses sequence numbers after a rollback",
                 "io.stillpoint.backup.StreamResumeTest#neverReusesNumbersOrSkipsWritesAfterRollback",
