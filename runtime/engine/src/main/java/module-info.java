@@ -48,7 +48,7 @@ module io.stillpoint.engine {
   exports io.stillpoint.engine.dynamodb to
       io.stillpoint.backup,
       io.stillpoint.triggers;
-  exports io.stillpoint.engine.dynamodb.auth to
+  exports io.stillpoint.engine.access to
       io.stillpoint.backup;
   exports io.stillpoint.engine.dynamodb.table to
       io.stillpoint.backup,

@@ -45,6 +45,7 @@ class ArchitectureTest {
           "rollouts",
           "feature",
           "dynamodb",
+          "access",
           "table",
           "snapshot",
           "changelog",
@@ -70,7 +71,7 @@ class ArchitectureTest {
       List.of(
           // Plugging in: API operations, the operator's services, stored records and time.
           "feature admin request codec time dynamodb.Operation dynamodb.Call dynamodb.LocalClient",
-          "dynamodb.FeatureErrors backend.OptionalBundle dynamodb.auth.KeyRecovery",
+          "dynamodb.FeatureErrors backend.OptionalBundle access.KeyRecovery",
           // Tables.
           "catalog.LocatedTable catalog.TableRegistration catalog.TableInfo catalog.TableHandle",
           "catalog.TableErrors catalog.UpdateRule dynamodb.table.TableOperations",

@@ -15,15 +15,15 @@ import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupFeature;
 import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.EngineService;
+import io.stillpoint.engine.access.KeyRecovery;
+import io.stillpoint.engine.access.KeyRing;
+import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
-import io.stillpoint.engine.dynamodb.auth.KeyRecovery;
-import io.stillpoint.engine.dynamodb.auth.KeyRing;
-import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
-import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobAdmin;
@@ -97,7 +97,7 @@ final class BackupServer implements AutoCloseable {
     BackupStores stores =
         BackupStores.of(folder, Map.of("gzipLevel", "0", "bucket.files.location", "files"), null);
     keys = TestKeys.ring(engine.deployment, folder.resolve("keys"));
-    signatures = new RecordSignatures(keys);
+    signatures = TestKeys.signatures(engine.deployment, keys);
     context =
         new BackupContext(
             engine.host,

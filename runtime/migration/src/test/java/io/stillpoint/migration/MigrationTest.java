@@ -12,6 +12,8 @@ import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.engine.EngineService;
+import io.stillpoint.engine.access.KeyRing;
+import io.stillpoint.engine.access.TestKeys;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.JobSummary;
@@ -20,10 +22,8 @@ import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
-import io.stillpoint.engine.dynamodb.auth.KeyRing;
-import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
-import io.stillpoint.engine.dynamodb.auth.TestKeys;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobAdmin;
@@ -169,7 +169,7 @@ class MigrationTest {
       client = new Client(requests);
 
       ring = TestKeys.ring(engine.deployment, keyFolder);
-      signatures = new RecordSignatures(ring);
+      signatures = TestKeys.signatures(engine.deployment, ring);
       DynamoDbTransport transport =
           (address, operation, body, maxBytes) -> {
             addresses.add(address);
@@ -974,10 +974,10 @@ class MigrationTest {
     assertEquals(Set.of(), target.addresses);
 
     target.signatures.confirm(target.signatures.unconfirmed());
-    List<String> before = target.ring.rotation().fingerprints();
+    List<String> before = TestKeys.fingerprints(target.ring);
     target.ring.rotate(fingerprint -> List.of());
 
-    assertFalse(target.ring.rotation().fingerprints().containsAll(before));
+    assertFalse(TestKeys.fingerprints(target.ring).containsAll(before));
     restart(Duration.ZERO, () -> change(2));
     awaitEqual();
   }

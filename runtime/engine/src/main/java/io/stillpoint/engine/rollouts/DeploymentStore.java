@@ -9,7 +9,7 @@ import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.deployment.ServerRegistry;
-import io.stillpoint.engine.dynamodb.auth.RecordSignatures;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.server.audit.Actor;

@@ -18,7 +18,7 @@ import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
-import io.stillpoint.engine.dynamodb.auth.KeyRing;
+import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
 import io.stillpoint.engine.time.Countdown;
@@ -67,7 +67,7 @@ public final class ServerAdmin implements Servers {
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final ServerRegistry servers;
-  private final KeyRing keys;
+  private final KeyFolder keys;
   private final JobMonitor jobs;
   private final HomeMover mover;
   private final Scheduler scheduler;
@@ -108,7 +108,7 @@ public final class ServerAdmin implements Servers {
       @Reference InstanceIdentities identities,
       @Reference HomeLocator homeLocator,
       @Reference ServerRegistry servers,
-      @Reference KeyRing keys,
+      @Reference KeyFolder keys,
       @Reference JobMonitor jobs) {
     this.context = context;
     this.backends = backends;
@@ -283,7 +283,7 @@ public final class ServerAdmin implements Servers {
         context.getBundle().getVersion().toString(),
         bundleVersions(),
         health.status(),
-        keys.rotation().fingerprints(),
+        keys.fingerprints(),
         backends.clock().instant(),
         true,
         activity(health));

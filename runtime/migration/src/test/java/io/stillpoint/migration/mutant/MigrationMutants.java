@@ -37,7 +37,7 @@ final class MigrationMutants {
                 TEST + "contactsNoSourceThatWasChangedInTheDatabase",
                 "OPS-5/signed")
             .edit(
-                "dynamodb/auth/RecordSignatures.java",
+                "deployment/masterkey/RecordSignatures.java",
                 "!signature.digest().equals(record.digest())",
                 "false"),
         Mutant.ofEngine(

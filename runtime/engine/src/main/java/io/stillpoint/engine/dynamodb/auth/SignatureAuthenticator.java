@@ -2,6 +2,8 @@ package io.stillpoint.engine.dynamodb.auth;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.engine.access.Credential;
+import io.stillpoint.engine.access.KeyRing;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
@@ -48,7 +50,9 @@ public final class SignatureAuthenticator implements Authenticator {
     RequestSignature signature = SignatureParser.parse(envelope);
     Credential credential = credentialFor(signature, keys);
     if (!credential.verify(
-        signature, signature.stringToSign(requireNonNull(envelope), request.body()))) {
+        signature.scope(),
+        signature.value(),
+        signature.stringToSign(requireNonNull(envelope), request.body()))) {
       throw new ServiceException(
           ErrorType.INVALID_SIGNATURE,
           "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");

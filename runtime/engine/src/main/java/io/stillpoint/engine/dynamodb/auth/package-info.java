@@ -1,2 +1,2 @@
-/** Access keys and the verification of AWS Signature Version 4 (DDB-10). */
+/** Verifies the Signature Version 4 of requests. */
 package io.stillpoint.engine.dynamodb.auth;

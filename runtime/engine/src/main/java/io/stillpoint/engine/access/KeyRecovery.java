@@ -1,7 +1,8 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.request.Caller;

@@ -1,38 +1,38 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.deployment.masterkey;
 
 import static io.stillpoint.engine.codec.FieldType.TEXT;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.SensitiveRecord;
-import io.stillpoint.engine.job.transfer.TableData;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the signatures of records. Blocks, and fails as {@link Metadata} does. */
-record SignatureRows(Metadata metadata, InstanceIdentities identities) {
+public record SignatureRows(Metadata metadata, InstanceIdentities identities) {
   static final String COLLECTION = "signature";
 
   List<StoredSignature> list() {
     return metadata.list(COLLECTION, "", this::decode);
   }
 
-  Optional<StoredSignature> find(String key) {
+  public Optional<StoredSignature> find(String key) {
     return metadata.get(COLLECTION, key).map(this::decode);
   }
 
   /** Returns a signature without a MAC, which replaces any that the record has. */
-  StoredSignature prepare(SensitiveRecord record) {
+  public StoredSignature prepare(SensitiveRecord record) {
     long revision = find(record.key()).map(StoredSignature::revision).orElse(0L);
     return new StoredSignature(cluster(), record.key(), record.digest(), "", revision);
   }
 
   /** Writes a signature if its row still has the signature's revision. */
-  void put(StoredSignature row) {
+  public void put(StoredSignature row) {
     Bytes value = codec(row.cluster(), row.key(), row.revision()).encode(row);
     metadata.call(
         (store, deadline) ->
@@ -54,7 +54,7 @@ record SignatureRows(Metadata metadata, InstanceIdentities identities) {
     }
   }
 
-  static RecordCodec<StoredSignature> codec(String cluster, String key, long revision) {
+  public static RecordCodec<StoredSignature> codec(String cluster, String key, long revision) {
     return RecordCodec.json(
         "signature",
         fields ->
@@ -67,6 +67,6 @@ record SignatureRows(Metadata metadata, InstanceIdentities identities) {
   }
 
   private String cluster() {
-    return identities.clusterId(TableData.defaultDeadline());
+    return identities.clusterId(Deadline.after(RecordSignatures.TIMEOUT));
   }
 }

@@ -1,14 +1,14 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.codec.UnreadableRecordException;
-import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.masterkey.KeyFolder;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ErrorType;
@@ -16,7 +16,6 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -64,7 +62,7 @@ public final class KeyRing {
    * @param undecryptable the active keys that this server's master key cannot decrypt
    * @param refusal why the {@link StartOptions} cannot be honored
    */
-  record State(
+  public record State(
       boolean signaturesRequired,
       Map<String, Credential> usable,
       Set<String> undecryptable,
@@ -72,7 +70,6 @@ public final class KeyRing {
       Optional<String> refusal) {}
 
   private final KeyRows rows;
-  private final SignatureRows signatures;
   private final KeyFolder folder;
   private final MasterKeyRotation rotation;
   private final StartOptions options;
@@ -89,30 +86,25 @@ public final class KeyRing {
   @Activate
   public KeyRing(
       BundleContext context,
-      @Reference Metadata metadata,
-      @Reference InstanceIdentities identities,
-      @Reference SettingsSource settings) {
+      @Reference KeyRows rows,
+      @Reference RecordSignatures signatures,
+      @Reference KeyFolder folder) {
     this(
-        metadata,
-        identities,
-        new KeyFolder(
-            Path.of(
-                Objects.requireNonNullElse(context.getProperty("stillpoint.data"), "."), "keys"),
-            settings),
+        rows,
+        signatures,
+        folder,
         StartOptions.of(
             Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH)), System.getenv()));
   }
 
-  KeyRing(
-      Metadata metadata, InstanceIdentities identities, KeyFolder folder, StartOptions options) {
-    this.options = options;
-    rows = new KeyRows(metadata, identities);
-    signatures = new SignatureRows(metadata, identities);
+  KeyRing(KeyRows rows, RecordSignatures signatures, KeyFolder folder, StartOptions options) {
+    this.rows = rows;
     this.folder = folder;
+    this.options = options;
     rotation = new MasterKeyRotation(rows, signatures, folder);
   }
 
-  public MasterKeyRotation rotation() {
+  MasterKeyRotation rotation() {
     return rotation;
   }
 
@@ -164,7 +156,7 @@ public final class KeyRing {
         usable.values().stream().filter(Credential::isDecrypted).map(Credential::key).findFirst();
     try {
       if (sample.isPresent()) {
-        folder.masterKey(sample.get()).decrypt(sample.get());
+        sample.get().decrypt(folder.masterKey(sample.get()));
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -179,7 +171,7 @@ public final class KeyRing {
     return state().signaturesRequired();
   }
 
-  State state() {
+  public State state() {
     if (!isLoaded()) {
       refresh();
     }
@@ -221,7 +213,7 @@ public final class KeyRing {
           StoredKey row =
               new StoredKey(
                   key.id(), key.account(), key.grant(), key.created(), Bytes.EMPTY, revision);
-          store(sharedMasterKey(keys).encrypt(row, secret), deadline);
+          store(row.encrypt(sharedMasterKey(keys), secret), deadline);
           return row;
         });
   }
@@ -232,23 +224,6 @@ public final class KeyRing {
         deadline -> {
           revoked.addAll(ids);
           return Set.copyOf(revoked);
-        });
-  }
-
-  SignatureRows signatures() {
-    return signatures;
-  }
-
-  /**
-   * Runs an action with the master key, which is generated if necessary. This server does not end a
-   * rotation meanwhile, so its next refresh converts what the action stores.
-   */
-  void withMasterKey(Consumer<MasterKey> action) {
-    locked(
-        deadline -> {
-          MasterKey master = sharedMasterKey(load(deadline));
-          action.accept(master);
-          return master;
         });
   }
 
@@ -313,31 +288,6 @@ public final class KeyRing {
     }
   }
 
-  /** Returns the master key, provided that it is the one that protects the active keys. */
-  private MasterKey sharedMasterKey(List<StoredKey> keys) {
-    Optional<StoredKey> active = keys.stream().filter(key -> !key.isRevoked()).findFirst();
-    try {
-      if (active.isEmpty()) {
-        folder.generateMasterKeyIfMissing();
-      }
-      MasterKey master = active.isPresent() ? folder.masterKey(active.get()) : folder.masterKey();
-      if (active.isPresent()) {
-        master.decrypt(active.get());
-      }
-      return master;
-    } catch (IOException e) {
-      throw ServiceException.validation(
-          active
-              .map(key -> cannotDecrypt(key, e))
-              .orElse("Cannot prepare the master key: " + e.getMessage() + "."));
-    }
-  }
-
-  private static String cannotDecrypt(StoredKey key, IOException cause) {
-    return "Cannot decrypt the key '%s': %s. Give every server the same keys/master.key or masterKey setting. If the master key is lost, run key:revoke."
-        .formatted(key.name(), cause.getMessage());
-  }
-
   /**
    * Reads the keys, publishes them to requests, and returns them. It also repairs the store: it
    * adds a supplied key that is missing, continues a rotation, and repeats lost revocations. After
@@ -346,7 +296,7 @@ public final class KeyRing {
   private List<StoredKey> load(Deadline deadline) {
     List<VersionedRow> stored = rows.list(deadline);
     List<String> problems = new ArrayList<>();
-    List<StoredKey> keys = decodeReadable(stored, problems);
+    List<StoredKey> keys = KeyRows.decodeReadable(stored, problems);
     keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
     // A store that has lost its keys must not open the server to unsigned requests.
     boolean keysSeen = !stored.isEmpty() || (state != null && state.signaturesRequired());
@@ -364,19 +314,6 @@ public final class KeyRing {
     publish(required, keys, problems, refusal);
     boolean revokedAgain = repeatLostRevocations(keys, deadline);
     return reencrypted || revokedAgain ? load(deadline) : keys;
-  }
-
-  /** Decodes the rows, and adds a problem for each one that is unreadable. */
-  private static List<StoredKey> decodeReadable(List<VersionedRow> stored, List<String> problems) {
-    List<StoredKey> keys = new ArrayList<>();
-    for (VersionedRow row : stored) {
-      try {
-        keys.add(StoredKey.decode(row));
-      } catch (UnreadableRecordException e) {
-        problems.add("Ignoring the key '" + row.key() + "': " + e.reason() + ".");
-      }
-    }
-    return keys;
   }
 
   /** Revokes the rows that are active despite a revoked ID. Returns whether there were any. */
@@ -402,7 +339,7 @@ public final class KeyRing {
   private Optional<String> storeSupplied(Credential own, List<StoredKey> keys, Deadline deadline) {
     StoredKey key = own.key();
     try {
-      key = revoked.contains(key.id()) ? key : sharedMasterKey(keys).encrypt(key, own.secret());
+      key = revoked.contains(key.id()) ? key : key.encrypt(sharedMasterKey(keys), own.secret());
     } catch (ServiceException e) {
       return Optional.of("Cannot store the supplied access key. " + e.getMessage());
     }
@@ -460,14 +397,14 @@ public final class KeyRing {
       try {
         usable.put(
             key.id(),
-            known != null && known.key().equals(key) ? known : folder.masterKey(key).decrypt(key));
+            known != null && known.key().equals(key) ? known : key.decrypt(folder.masterKey(key)));
       } catch (IOException e) {
         // Servers that start together may each have generated a master key. A supplied key works
         // nonetheless, because this server knows its secret.
         options
             .origin(key)
             .ifPresentOrElse(own -> usable.put(key.id(), own), () -> undecryptable.add(key.id()));
-        problems.add(cannotDecrypt(key, e));
+        problems.add(KeyFolder.cannotDecrypt(key, e));
       }
     }
     masterKeyProblem(usable).ifPresent(problems::add);
@@ -492,5 +429,9 @@ public final class KeyRing {
     throw new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE,
         "The metadata store did not return the access keys in time.");
+  }
+
+  private MasterKey sharedMasterKey(List<StoredKey> keys) {
+    return folder.sharedMasterKey(keys.stream().filter(key -> !key.isRevoked()).findFirst());
   }
 }

@@ -1,8 +1,9 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.deployment.masterkey;
 
 import static java.util.Objects.requireNonNull;
 
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -11,23 +12,66 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /**
  * Manages {@code keys/} in the data folder, which holds what must not be in a database or be
  * restored with one: the generated master key, and the IDs of revoked keys. The second file exists,
  * even if empty, once this server has seen an access key.
  */
-record KeyFolder(Path folder, SettingsSource settings) {
+@Component(service = KeyFolder.class)
+public final class KeyFolder {
   private static final String MASTER_KEY = "master.key";
-  static final String NEW_MASTER_KEY = "master.key.new";
+  public static final String NEW_MASTER_KEY = "master.key.new";
   private static final String REVOKED = "revoked";
 
+  private final Path folder;
+  private final SettingsSource settings;
+
+  @Activate
+  public KeyFolder(BundleContext context, @Reference SettingsSource settings) {
+    this(
+        Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), "."), "keys"),
+        settings);
+  }
+
+  private KeyFolder(Path folder, SettingsSource settings) {
+    this.folder = folder;
+    this.settings = settings;
+  }
+
+  /** Opens a key folder outside the OSGi framework. */
+  public static KeyFolder at(Path folder, SettingsSource settings) {
+    return new KeyFolder(folder, settings);
+  }
+
+  public Path folder() {
+    return folder;
+  }
+
+  /** Returns the fingerprints of the master keys that this server can read. Thread-safe. */
+  public List<String> fingerprints() {
+    List<String> found = new ArrayList<>();
+    try {
+      found.add(masterKey().fingerprint());
+      newMasterKey().ifPresent(next -> found.add(next.fingerprint()));
+    } catch (IOException e) {
+      // The health check reports a key that is needed.
+    }
+    return found;
+  }
+
   /** Reads the configured master key, or else the generated one. */
-  MasterKey masterKey() throws IOException {
+  public MasterKey masterKey() throws IOException {
     String configured = settings.current().masterKey();
     return new MasterKey(
         SecretReference.parse(
@@ -37,7 +81,7 @@ record KeyFolder(Path folder, SettingsSource settings) {
   /**
    * Reads the master key that a secret is encrypted under, which in a rotation may be the new one.
    */
-  MasterKey masterKey(StoredKey key) throws IOException {
+  public MasterKey masterKey(EncryptedSecret key) throws IOException {
     try {
       // First, because the end of a rotation renames the new key.
       Optional<MasterKey> next = newMasterKey().filter(candidate -> candidate.protects(key));
@@ -66,7 +110,7 @@ record KeyFolder(Path folder, SettingsSource settings) {
   }
 
   /** Reads the key that is to replace the master key, if there is one. */
-  Optional<MasterKey> newMasterKey() throws IOException {
+  public Optional<MasterKey> newMasterKey() throws IOException {
     Path file = folder.resolve(NEW_MASTER_KEY);
     String reference =
         isGenerated() && Files.exists(file) ? "file:" + file : settings.current().newMasterKey();
@@ -76,11 +120,11 @@ record KeyFolder(Path folder, SettingsSource settings) {
   }
 
   /** Returns whether the master keys are this folder's files, rather than configured. */
-  boolean isGenerated() {
+  public boolean isGenerated() {
     return settings.current().masterKey().isEmpty() && settings.current().newMasterKey().isEmpty();
   }
 
-  void generateNewMasterKeyIfMissing() throws IOException {
+  public void generateNewMasterKeyIfMissing() throws IOException {
     if (isGenerated() && newMasterKey().isEmpty()) {
       write(NEW_MASTER_KEY, List.of(MasterKey.generate()));
     }
@@ -97,21 +141,21 @@ record KeyFolder(Path folder, SettingsSource settings) {
     Files.delete(folder.resolve(NEW_MASTER_KEY));
   }
 
-  void generateMasterKeyIfMissing() throws IOException {
+  private synchronized void generateMasterKeyIfMissing() throws IOException {
     if (settings.current().masterKey().isEmpty() && Files.notExists(folder.resolve(MASTER_KEY))) {
       write(MASTER_KEY, List.of(MasterKey.generate()));
     }
   }
 
   /** Returns the revoked IDs, or empty if this server has never seen an access key. */
-  Optional<Set<String>> readRevoked() throws IOException {
+  public Optional<Set<String>> readRevoked() throws IOException {
     Path file = folder.resolve(REVOKED);
     return Files.notExists(file)
         ? Optional.empty()
         : Optional.of(Set.copyOf(Files.readAllLines(file)));
   }
 
-  void writeRevoked(Set<String> ids) throws IOException {
+  public void writeRevoked(Set<String> ids) throws IOException {
     write(REVOKED, ids);
   }
 
@@ -135,5 +179,29 @@ record KeyFolder(Path folder, SettingsSource settings) {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  /** Returns the master key, provided that it is the one that protects the active keys. */
+  public MasterKey sharedMasterKey(Optional<? extends EncryptedSecret> active) {
+    try {
+      if (active.isEmpty()) {
+        generateMasterKeyIfMissing();
+      }
+      MasterKey master = active.isPresent() ? masterKey(active.get()) : masterKey();
+      if (active.isPresent()) {
+        master.secret(active.get());
+      }
+      return master;
+    } catch (IOException e) {
+      throw ServiceException.validation(
+          active
+              .map(key -> cannotDecrypt(key, e))
+              .orElse("Cannot prepare the master key: " + e.getMessage() + "."));
+    }
+  }
+
+  public static String cannotDecrypt(EncryptedSecret key, IOException cause) {
+    return "Cannot decrypt the key '%s': %s. Give every server the same keys/master.key or masterKey setting. If the master key is lost, run key:revoke."
+        .formatted(key.name(), cause.getMessage());
   }
 }

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.deployment.masterkey;
 
 import static java.util.Objects.requireNonNull;
 
@@ -18,7 +18,7 @@ import javax.crypto.spec.SecretKeySpec;
  * verifying a signature needs the secret itself. Also signs sensitive records, with HMAC-SHA256.
  * Immutable.
  */
-final class MasterKey {
+public final class MasterKey {
   private static final int MIN_LENGTH = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
@@ -29,7 +29,7 @@ final class MasterKey {
   private final SecretKeySpec aes;
 
   /** Reads the master key, which is random text rather than a password. */
-  MasterKey(SecretReference reference) throws IOException {
+  public MasterKey(SecretReference reference) throws IOException {
     String text = requireNonNull(reference.resolve()).strip();
     if (text.length() < MIN_LENGTH) {
       throw new IOException(
@@ -40,12 +40,12 @@ final class MasterKey {
   }
 
   /** Returns a value that identifies the key without revealing it. */
-  String fingerprint() {
+  public String fingerprint() {
     return Bytes.wrap(aes.getEncoded()).sha256().slice(0, 8).hex();
   }
 
   /** Returns whether the key's secret is encrypted under this master key. */
-  boolean protects(StoredKey key) {
+  public boolean protects(EncryptedSecret key) {
     try {
       secret(key);
       return true;
@@ -54,18 +54,13 @@ final class MasterKey {
     }
   }
 
-  /** Returns the key with its secret encrypted under another master key. */
-  StoredKey reencrypt(StoredKey key, MasterKey next) throws IOException {
-    return next.encrypt(key, secret(key));
-  }
-
   StoredSignature sign(StoredSignature signature) {
     // A derived key, so that no key serves two algorithms.
     byte[] key = hmac(aes.getEncoded(), Bytes.utf8("record signature"));
     return signature.withMac(Bytes.wrap(hmac(key, signature.signedData())).hex());
   }
 
-  boolean hasSigned(StoredSignature signature) {
+  public boolean hasSigned(StoredSignature signature) {
     return MessageDigest.isEqual(
         Bytes.utf8(sign(signature).mac()).array(), Bytes.utf8(signature.mac()).array());
   }
@@ -81,32 +76,27 @@ final class MasterKey {
   }
 
   /** Returns the text of a new master key. */
-  static String generate() {
+  public static String generate() {
     return random(MIN_LENGTH).hex();
   }
 
-  static Bytes random(int length) {
+  public static Bytes random(int length) {
     byte[] bytes = new byte[length];
     RANDOM.nextBytes(bytes);
     return Bytes.wrap(bytes);
   }
 
-  /** Returns the key with the secret added, as a nonce followed by the ciphertext. */
-  StoredKey encrypt(StoredKey key, String secret) {
+  /** Encrypts a key's secret, and returns a nonce followed by the ciphertext. */
+  public Bytes encrypt(EncryptedSecret key, String secret) {
     Bytes nonce = random(NONCE_BYTES);
     try {
-      return key.withSecret(
-          nonce.concat(apply(Cipher.ENCRYPT_MODE, key, nonce, Bytes.utf8(secret))));
+      return nonce.concat(apply(Cipher.ENCRYPT_MODE, key, nonce, Bytes.utf8(secret)));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("This Java runtime lacks AES-256-GCM", e);
     }
   }
 
-  Credential decrypt(StoredKey key) throws IOException {
-    return new Credential(key, secret(key));
-  }
-
-  String secret(StoredKey key) throws IOException {
+  public String secret(EncryptedSecret key) throws IOException {
     Bytes stored = key.encryptedSecret();
     if (stored.length() <= NONCE_BYTES + TAG_BITS / Byte.SIZE) {
       throw new IOException("its secret is truncated");
@@ -124,7 +114,7 @@ final class MasterKey {
     }
   }
 
-  private Bytes apply(int mode, StoredKey key, Bytes nonce, Bytes input)
+  private Bytes apply(int mode, EncryptedSecret key, Bytes nonce, Bytes input)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, aes, new GCMParameterSpec(TAG_BITS, nonce.array()));

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import static io.stillpoint.engine.codec.FieldType.HEX;
 import static io.stillpoint.engine.codec.FieldType.LONG;
@@ -12,8 +12,11 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.masterkey.EncryptedSecret;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
+import java.io.IOException;
 import java.time.Instant;
 
 /**
@@ -24,11 +27,13 @@ import java.time.Instant;
  * @param revision the revision of the row, or 0 if not yet stored
  */
 public record StoredKey(
-    String id, String account, Grant grant, Instant created, Bytes encryptedSecret, long revision) {
+    String id, String account, Grant grant, Instant created, Bytes encryptedSecret, long revision)
+    implements EncryptedSecret {
   private static final int FORMAT = 2;
   private static final FieldType<Instant> EPOCH_SECONDS =
       LONG.as("a time", Instant::ofEpochSecond, Instant::getEpochSecond);
 
+  @Override
   public String name() {
     return grant.keyName();
   }
@@ -37,12 +42,21 @@ public record StoredKey(
     return encryptedSecret.isEmpty();
   }
 
+  StoredKey encrypt(MasterKey master, String secret) {
+    return withSecret(master.encrypt(this, secret));
+  }
+
+  Credential decrypt(MasterKey master) throws IOException {
+    return new Credential(this, master.secret(this));
+  }
+
   StoredKey withSecret(Bytes encrypted) {
     return new StoredKey(id, account, grant, created, encrypted, revision);
   }
 
   /** Returns what the encryption authenticates, so that editing the row cannot widen the grant. */
-  Bytes associatedData() {
+  @Override
+  public Bytes associatedData() {
     return Bytes.utf8(
         String.join(
             "\n",

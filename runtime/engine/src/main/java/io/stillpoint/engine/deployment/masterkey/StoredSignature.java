@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.deployment.masterkey;
 
 import io.stillpoint.api.bytes.Bytes;
 
@@ -11,12 +11,13 @@ import io.stillpoint.api.bytes.Bytes;
  * @param digest the record's digest
  * @param revision the revision of the row, or 0 if not yet stored
  */
-record StoredSignature(String cluster, String key, String digest, String mac, long revision) {
+public record StoredSignature(
+    String cluster, String key, String digest, String mac, long revision) {
   Bytes signedData() {
     return Bytes.utf8(String.join("\n", cluster, key, digest));
   }
 
-  StoredSignature withMac(String newMac) {
+  public StoredSignature withMac(String newMac) {
     return new StoredSignature(cluster, key, digest, newMac, revision);
   }
 }

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +12,11 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.SensitiveRecord;
+import io.stillpoint.engine.deployment.masterkey.KeyFolder;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.masterkey.SignatureRows;
+import io.stillpoint.engine.dynamodb.auth.SignatureAuthenticator;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Grant;
@@ -76,10 +81,9 @@ class KeyRingTest {
   }
 
   private KeyRing server(String name, String masterKey, StartOptions options) {
-    return new KeyRing(
-        engine.deployment.metadata,
-        engine.deployment.identities,
-        new KeyFolder(
+    return TestKeys.ring(
+        engine.deployment,
+        KeyFolder.at(
             folders.resolve(name),
             new SettingsSource(EngineSettings.of(Map.of("masterKey", masterKey)))),
         options);
@@ -279,7 +283,7 @@ class KeyRingTest {
     copyKey("master.key", "a", "thief");
     KeyRing second = server("b");
     Function<String, List<String>> lacking =
-        key -> second.rotation().fingerprints().contains(key) ? List.of() : List.of("b");
+        key -> second.folder().fingerprints().contains(key) ? List.of() : List.of("b");
     assertThrows(ServiceException.class, () -> first.rotate(lacking));
     assertEquals(ids, usable(second));
 
@@ -288,7 +292,7 @@ class KeyRingTest {
     for (KeyRing ring : List.of(first, second, server("a"), server("b"))) {
       assertEquals(ids, usable(ring));
       assertEquals(List.of(), ring.problems());
-      assertEquals(1, ring.rotation().fingerprints().size());
+      assertEquals(1, ring.folder().fingerprints().size());
     }
     assertEquals(Set.of(), usable(server("thief")));
   }
@@ -297,16 +301,18 @@ class KeyRingTest {
   void rotationRenewsOnlyGenuineSignatures() {
     KeyRing ring = server("a");
     create(ring, "app");
-    RecordSignatures signatures = new RecordSignatures(ring);
+    RecordSignatures signatures = TestKeys.signatures(engine.deployment, ring);
     SensitiveRecord genuine = new SensitiveRecord("test/genuine", "{}");
     SensitiveRecord copied = new SensitiveRecord("test/copied", "{}");
     signatures.sign(List.of(genuine));
-    String mac = ring.signatures().find(genuine.key()).orElseThrow().mac();
-    ring.signatures().put(ring.signatures().prepare(copied).withMac(mac));
+    SignatureRows rows =
+        new SignatureRows(engine.deployment.metadata, engine.deployment.identities);
+    String mac = rows.find(genuine.key()).orElseThrow().mac();
+    rows.put(rows.prepare(copied).withMac(mac));
 
     ring.rotate(key -> List.of());
 
-    assertEquals(1, ring.rotation().fingerprints().size());
+    assertEquals(1, ring.folder().fingerprints().size());
     assertTrue(signatures.findProblem(genuine).isEmpty());
     assertTrue(signatures.findProblem(copied).isPresent());
   }
@@ -330,10 +336,9 @@ class KeyRingTest {
     String id = create(server("a", old), "one");
     assertThrows(ServiceException.class, () -> server("a", old).rotate(key -> List.of()));
     KeyRing ring =
-        new KeyRing(
-            engine.deployment.metadata,
-            engine.deployment.identities,
-            new KeyFolder(
+        TestKeys.ring(
+            engine.deployment,
+            KeyFolder.at(
                 folders.resolve("a"),
                 new SettingsSource(Map.of("masterKey", old, "newMasterKey", next))),
             StartOptions.of(false, Map.of()));

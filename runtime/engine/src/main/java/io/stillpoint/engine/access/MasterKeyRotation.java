@@ -1,11 +1,14 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.deployment.masterkey.KeyFolder;
+import io.stillpoint.engine.deployment.masterkey.MasterKey;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.masterkey.StoredSignature;
 import io.stillpoint.protocol.error.ServiceException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,39 +19,26 @@ import java.util.function.Function;
  * rotation: any server that sees it converts the others, so a crash or a concurrently created key
  * leaves none behind.
  */
-public final class MasterKeyRotation {
+final class MasterKeyRotation {
   private final KeyRows rows;
-  private final SignatureRows signatures;
+  private final RecordSignatures signatures;
   private final KeyFolder folder;
 
-  MasterKeyRotation(KeyRows rows, SignatureRows signatures, KeyFolder folder) {
+  MasterKeyRotation(KeyRows rows, RecordSignatures signatures, KeyFolder folder) {
     this.rows = rows;
     this.signatures = signatures;
     this.folder = folder;
   }
 
-  /** Returns the fingerprints of the master keys that this server can read. Thread-safe. */
-  public List<String> fingerprints() {
-    List<String> found = new ArrayList<>();
-    try {
-      found.add(folder.masterKey().fingerprint());
-      folder.newMasterKey().ifPresent(next -> found.add(next.fingerprint()));
-    } catch (IOException e) {
-      // The health check reports a key that is needed.
-    }
-    return found;
-  }
-
   /** Converts the first row, unless {@code lacking} names servers that lack the new master key. */
   void begin(List<StoredKey> active, Function<String, List<String>> lacking, Deadline deadline)
       throws IOException {
-    Optional<StoredSignature> signature =
-        signatures.list().stream().filter(folder::hasSigned).findFirst();
+    Optional<StoredSignature> signature = signatures.genuine().stream().findFirst();
     if (active.isEmpty() && signature.isEmpty()) {
       throw new IOException("no access key is active, so just replace the master key");
     }
     for (StoredKey key : active) {
-      folder.masterKey(key).decrypt(key);
+      key.decrypt(folder.masterKey(key));
     }
     folder.generateNewMasterKeyIfMissing();
     MasterKey next =
@@ -66,9 +56,9 @@ public final class MasterKeyRotation {
                       : "the same newMasterKey"));
     }
     if (active.isEmpty()) {
-      signatures.put(next.sign(signature.orElseThrow()));
+      signatures.signAgain(signature.orElseThrow(), next);
     } else {
-      rows.put(folder.masterKey(active.get(0)).reencrypt(active.get(0), next), deadline);
+      rows.put(reencrypt(active.get(0), next), deadline);
     }
   }
 
@@ -81,7 +71,7 @@ public final class MasterKeyRotation {
       }
       List<StoredKey> old = active.stream().filter(key -> !next.protects(key)).toList();
       // A forged signature must not become a valid one.
-      List<StoredSignature> valid = signatures.list().stream().filter(folder::hasSigned).toList();
+      List<StoredSignature> valid = signatures.genuine();
       List<StoredSignature> outdated = valid.stream().filter(row -> !next.hasSigned(row)).toList();
       if (old.size() == active.size() && outdated.size() == valid.size()) {
         problems.add(
@@ -89,12 +79,12 @@ public final class MasterKeyRotation {
         return false;
       }
       for (StoredKey key : old) {
-        rows.put(folder.masterKey().reencrypt(key, next), deadline);
+        rows.put(reencrypt(key, next), deadline);
       }
-      outdated.forEach(row -> signatures.put(next.sign(row)));
+      outdated.forEach(row -> signatures.signAgain(row, next));
       boolean complete = old.isEmpty() && outdated.isEmpty();
       if (complete && folder.isGenerated()) {
-        folder.promoteNewMasterKey();
+        return !signatures.promote(next);
       } else if (complete) {
         problems.add(remainingStep());
       }
@@ -113,5 +103,9 @@ public final class MasterKeyRotation {
         + (folder.isGenerated()
             ? "Back up keys/master.key, and copy it to any server that is not running."
             : "On every server, make it the masterKey and remove newMasterKey.");
+  }
+
+  private StoredKey reencrypt(StoredKey key, MasterKey next) throws IOException {
+    return key.encrypt(next, folder.masterKey(key).secret(key));
   }
 }

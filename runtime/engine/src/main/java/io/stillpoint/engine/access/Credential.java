@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +9,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** An access key with its decrypted secret. Thread-safe. */
-final class Credential {
+public final class Credential {
   private static final String HMAC = "HmacSHA256";
 
   /** An initialized MAC that is only ever cloned. */
@@ -26,7 +26,7 @@ final class Credential {
     this.secret = secret;
   }
 
-  StoredKey key() {
+  public StoredKey key() {
     return key;
   }
 
@@ -35,7 +35,7 @@ final class Credential {
   }
 
   /** Compares in constant time. */
-  boolean hasSecret(String text) {
+  public boolean hasSecret(String text) {
     return MessageDigest.isEqual(utf8(text), utf8(secret));
   }
 
@@ -45,14 +45,13 @@ final class Credential {
   }
 
   /** Returns whether this key produced the signature. The comparison takes constant time. */
-  boolean verify(RequestSignature signature, String stringToSign) {
+  public boolean verify(String scope, String signature, String stringToSign) {
     try {
       SigningKey known = cached;
-      boolean miss = known == null || !known.scope().equals(signature.scope());
-      SigningKey signing = known == null || miss ? derive(signature.scope()) : known;
+      boolean miss = known == null || !known.scope().equals(scope);
+      SigningKey signing = known == null || miss ? derive(scope) : known;
       byte[] expected = ((Mac) signing.prototype().clone()).doFinal(utf8(stringToSign));
-      boolean valid =
-          MessageDigest.isEqual(utf8(Bytes.wrap(expected).hex()), utf8(signature.value()));
+      boolean valid = MessageDigest.isEqual(utf8(Bytes.wrap(expected).hex()), utf8(signature));
       if (valid && miss) {
         cached = signing;
       }

@@ -1,15 +1,18 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.deployment.masterkey;
 
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.protocol.error.ServiceException;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,15 +26,26 @@ public final class RecordSignatures implements RecordSigner {
   private static final String OTHER_KEY =
       "is not signed with this server's master key. Give every server the same keys/master.key or masterKey setting. If that key is lost, run masterkey:confirm.";
 
-  private final KeyRing ring;
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Keeps a rotation from ending while a signature is being made with the old key. */
+  private final Object signing = new Object();
+
+  private final KeyFolder folder;
+  private final SecretsInUse secrets;
   private final SignatureRows rows;
   private final Map<String, Supplier<List<SensitiveRecord>>> sources =
       new ConcurrentSkipListMap<>();
 
   @Activate
-  public RecordSignatures(@Reference KeyRing ring) {
-    this.ring = ring;
-    rows = ring.signatures();
+  public RecordSignatures(
+      @Reference Metadata metadata,
+      @Reference InstanceIdentities identities,
+      @Reference KeyFolder folder,
+      @Reference SecretsInUse secrets) {
+    this.folder = folder;
+    this.secrets = secrets;
+    rows = new SignatureRows(metadata, identities);
   }
 
   @Override
@@ -43,7 +57,7 @@ public final class RecordSignatures implements RecordSigner {
   /** Keeps a server from introducing a second master key. A leftover signature does not count. */
   private void requireSharedKey() {
     List<StoredSignature> present = rows.list();
-    if (present.isEmpty() || present.stream().anyMatch(ring.folder()::hasSigned)) {
+    if (present.isEmpty() || present.stream().anyMatch(folder::hasSigned)) {
       return;
     }
     Set<String> keys = present.stream().map(StoredSignature::key).collect(Collectors.toSet());
@@ -59,15 +73,15 @@ public final class RecordSignatures implements RecordSigner {
    */
   public String fingerprint() {
     requireSharedKey();
-    AtomicReference<String> fingerprint = new AtomicReference<>();
-    ring.withMasterKey(master -> fingerprint.set(master.fingerprint()));
-    return Objects.requireNonNull(fingerprint.get());
+    return signingKey().fingerprint();
   }
 
   /** Signs records that an operator has examined, whatever signed them before. */
   public void confirm(List<SensitiveRecord> records) {
     for (SensitiveRecord record : records) {
-      ring.withMasterKey(master -> rows.put(master.sign(rows.prepare(record))));
+      synchronized (signing) {
+        rows.put(signingKey().sign(rows.prepare(record)));
+      }
     }
   }
 
@@ -77,7 +91,7 @@ public final class RecordSignatures implements RecordSigner {
     String problem;
     if (signature == null) {
       problem = "is not signed with the master key. Examine it with masterkey:confirm.";
-    } else if (!ring.folder().hasSigned(signature)) {
+    } else if (!folder.hasSigned(signature)) {
       problem = OTHER_KEY;
     } else if (!signature.digest().equals(record.digest())) {
       problem =
@@ -105,5 +119,40 @@ public final class RecordSignatures implements RecordSigner {
 
   private Stream<SensitiveRecord> stored() {
     return sources.values().stream().flatMap(source -> source.get().stream());
+  }
+
+  /** Returns the master key, or the new one once any server has begun to rotate. */
+  private MasterKey signingKey() {
+    MasterKey shared = folder.sharedMasterKey(secrets.first(Deadline.after(TIMEOUT)));
+    try {
+      return folder
+          .newMasterKey()
+          .filter(next -> rows.list().stream().anyMatch(next::hasSigned))
+          .orElse(shared);
+    } catch (IOException e) {
+      // An unreadable new key must not hide the current one.
+      return shared;
+    }
+  }
+
+  /** Returns the signatures that the master key or the new one has made. */
+  public List<StoredSignature> genuine() {
+    return rows.list().stream().filter(folder::hasSigned).toList();
+  }
+
+  /** Converts a {@linkplain #genuine genuine} signature to the new master key. */
+  public void signAgain(StoredSignature signature, MasterKey next) {
+    rows.put(next.sign(signature));
+  }
+
+  /** Makes the new key the master key. Returns false if a signature still needs the old key. */
+  public boolean promote(MasterKey next) throws IOException {
+    synchronized (signing) {
+      if (!genuine().stream().allMatch(next::hasSigned)) {
+        return false;
+      }
+      folder.promoteNewMasterKey();
+      return true;
+    }
   }
 }

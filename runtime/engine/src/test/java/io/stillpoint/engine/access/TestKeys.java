@@ -1,9 +1,12 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.TestDeployment;
+import io.stillpoint.engine.deployment.masterkey.KeyFolder;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -17,11 +20,32 @@ public final class TestKeys {
 
   private static KeyRing ring(
       TestDeployment deployment, Path folder, Map<String, String> environment) {
-    return new KeyRing(
-        deployment.metadata,
-        deployment.identities,
-        new KeyFolder(folder, new SettingsSource(EngineSettings.DEFAULT)),
+    return ring(
+        deployment,
+        KeyFolder.at(folder, new SettingsSource(EngineSettings.DEFAULT)),
         StartOptions.of(false, environment));
+  }
+
+  static KeyRing ring(TestDeployment deployment, KeyFolder folder, StartOptions options) {
+    return new KeyRing(rows(deployment), signatures(deployment, folder), folder, options);
+  }
+
+  /** Returns a signer that uses a ring's master key. */
+  public static RecordSignatures signatures(TestDeployment deployment, KeyRing ring) {
+    return signatures(deployment, ring.folder());
+  }
+
+  private static RecordSignatures signatures(TestDeployment deployment, KeyFolder folder) {
+    return new RecordSignatures(
+        deployment.metadata, deployment.identities, folder, rows(deployment));
+  }
+
+  private static KeyRows rows(TestDeployment deployment) {
+    return new KeyRows(deployment.metadata, deployment.identities);
+  }
+
+  public static List<String> fingerprints(KeyRing ring) {
+    return ring.folder().fingerprints();
   }
 
   /** Returns the ring of a server that was started with a supplied key. */

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import static io.stillpoint.engine.codec.Golden.ACCOUNT;
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.codec.Golden;
+import io.stillpoint.engine.deployment.masterkey.SignatureRows;
+import io.stillpoint.engine.deployment.masterkey.StoredSignature;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.util.List;

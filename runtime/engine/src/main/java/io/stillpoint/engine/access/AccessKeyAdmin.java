@@ -1,10 +1,13 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.engine.admin.AccessKeys;
+import io.stillpoint.engine.admin.AccessKeys.Unconfirmed;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.deployment.SensitiveRecord;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;

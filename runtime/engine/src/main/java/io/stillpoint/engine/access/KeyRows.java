@@ -1,19 +1,35 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
+import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.masterkey.SecretsInUse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /** Reads and writes access keys in the metadata store. Fails as {@link Metadata} does. */
-record KeyRows(Metadata metadata, InstanceIdentities identities) {
+@Component(service = {KeyRows.class, SecretsInUse.class})
+public final class KeyRows implements SecretsInUse {
   static final String COLLECTION = "key";
   private static final int PAGE_SIZE = 1_000;
+
+  private final Metadata metadata;
+  private final InstanceIdentities identities;
+
+  @Activate
+  public KeyRows(@Reference Metadata metadata, @Reference InstanceIdentities identities) {
+    this.metadata = metadata;
+    this.identities = identities;
+  }
 
   List<VersionedRow> list(Deadline deadline) {
     List<VersionedRow> rows = new ArrayList<>();
@@ -41,5 +57,25 @@ record KeyRows(Metadata metadata, InstanceIdentities identities) {
         store.update(COLLECTION, key.name(), key.revision(), key.encode(), deadline);
       }
     }
+  }
+
+  /** Decodes the rows, and adds a problem for each one that is unreadable. */
+  static List<StoredKey> decodeReadable(List<VersionedRow> stored, List<String> problems) {
+    List<StoredKey> keys = new ArrayList<>();
+    for (VersionedRow row : stored) {
+      try {
+        keys.add(StoredKey.decode(row));
+      } catch (UnreadableRecordException e) {
+        problems.add("Ignoring the key '" + row.key() + "': " + e.reason() + ".");
+      }
+    }
+    return keys;
+  }
+
+  @Override
+  public Optional<StoredKey> first(Deadline deadline) {
+    return decodeReadable(list(deadline), new ArrayList<>()).stream()
+        .filter(key -> !key.isRevoked())
+        .findFirst();
   }
 }

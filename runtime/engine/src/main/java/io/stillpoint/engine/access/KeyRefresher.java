@@ -1,4 +1,4 @@
-package io.stillpoint.engine.dynamodb.auth;
+package io.stillpoint.engine.access;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.request.SignaturePolicy;

@@ -1,0 +1,2 @@
+/** Access keys: their storage, revocation and recovery. */
+package io.stillpoint.engine.access;
