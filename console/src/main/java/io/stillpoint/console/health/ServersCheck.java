@@ -5,8 +5,6 @@ import static org.apache.felix.hc.api.Result.Status.WARN;
 
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Servers;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,9 +26,6 @@ import org.osgi.service.component.annotations.Reference;
 public final class ServersCheck implements HealthCheck {
   static final String NAME = "servers";
 
-  /** A silent server counts as removed after this time, as a replaced container never returns. */
-  private static final Duration MAX_ABSENCE = Duration.ofHours(1);
-
   private final Servers servers;
 
   @Activate
@@ -41,7 +36,7 @@ public final class ServersCheck implements HealthCheck {
   @Override
   public Result execute() {
     List<Servers.Summary> others = servers.others();
-    Result silence = check(others, Instant.now());
+    Result silence = check(others);
     ResultLog log = new ResultLog();
     if (!others.isEmpty()) {
       differences(servers.selfWithoutChecks(), others)
@@ -83,17 +78,16 @@ public final class ServersCheck implements HealthCheck {
     return server.id() + " on " + server.host();
   }
 
-  static Result check(List<Servers.Summary> others, Instant now) {
-    List<String> silent =
-        others.stream()
-            .filter(Servers.Summary::isUnreachable)
-            .filter(server -> server.lastContact().plus(MAX_ABSENCE).isAfter(now))
-            .map(ServersCheck::nameOf)
-            .toList();
-    return silent.isEmpty()
-        ? new Result(OK, "None has stopped reporting in the last hour")
-        : new Result(
-            WARN,
-            "Stopped reporting without shutting down (see server:list): " + Formats.names(silent));
+  static Result check(List<Servers.Summary> others) {
+    List<Servers.Summary> silent = others.stream().filter(Servers.Summary::isUnreachable).toList();
+    if (silent.isEmpty()) {
+      return new Result(OK, "None has stopped reporting");
+    }
+    return new Result(
+        WARN,
+        "Stopped reporting without shutting down: %s. Restart or replace each, or run server:dismiss %s."
+            .formatted(
+                Formats.names(silent.stream().map(ServersCheck::nameOf).toList()),
+                silent.size() == 1 ? silent.get(0).id() : "ID"));
   }
 }

@@ -18,12 +18,13 @@ class ServersCheckTest {
   private static final Instant CONTACT = Instant.EPOCH;
 
   @Test
-  void warnsOfSilentServerForOneHour() {
+  void warnsOfSilentServerAndNamesTheRemedy() {
     List<Summary> others = List.of(server("a1", Status.WARNING), server("b2", Status.UNREACHABLE));
-    Result result = ServersCheck.check(others, CONTACT.plusSeconds(3599));
+    Result result = ServersCheck.check(others);
     assertEquals(Result.Status.WARN, result.getStatus());
-    assertTrue(result.iterator().next().getMessage().endsWith(": b2 on host"), result::toString);
-    assertTrue(ServersCheck.check(others, CONTACT.plusSeconds(3601)).isOk());
+    assertTrue(
+        result.iterator().next().getMessage().endsWith("server:dismiss b2."), result::toString);
+    assertTrue(ServersCheck.check(others.subList(0, 1)).isOk());
   }
 
   private static Summary server(String id, Status health) {

@@ -61,6 +61,8 @@ public enum Action implements StepKind {
   FOLLOW_REMEDY(Actor.OPERATOR, 2, on -> new SafeRemedies(on, on.target).follow()),
   MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
   RESTART(Actor.OPERATOR, 1, on -> on.servers().restart()),
+  REPLACE_SERVER(Actor.OPERATOR, 1, Action::replaceServer),
+  DISMISS_SERVER(Actor.OPERATOR, 1, on -> on.servers().dismiss()),
   ROLL_OUT(Actor.OPERATOR, 2, on -> on.servers().rollOut()),
   CREATE_TRIGGER(
       Actor.OPERATOR,
@@ -140,6 +142,11 @@ public enum Action implements StepKind {
     } else {
       on.withTable(table -> on.faults.strikeAfterWrite(on.target, table));
     }
+  }
+
+  private static void replaceServer(Simulation on) {
+    on.settle();
+    on.servers().replace();
   }
 
   private static void queryIndex(Simulation on) {

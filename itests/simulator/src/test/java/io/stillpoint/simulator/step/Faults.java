@@ -83,6 +83,14 @@ final class Faults {
     armAfter(fault, 0);
   }
 
+  /** Pauses a server now, for a random time. */
+  void pause(Server server) {
+    if (damage.isEmpty() && server.isUp()) {
+      ended = false;
+      strike(new Armed(Fault.PAUSE, calls, simulation.random().split()), server, server);
+    }
+  }
+
   private void armAfter(Fault fault, int furtherCalls) {
     ended = false;
     armed.add(new Armed(fault, calls + furtherCalls, simulation.random().split()));

@@ -22,6 +22,7 @@ import io.stillpoint.simulator.world.Instance;
 import io.stillpoint.simulator.world.PluginHost;
 import io.stillpoint.simulator.world.Server;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -36,6 +37,9 @@ record ServerCommands(Simulation simulation, Site site) {
   private static final DateTimeFormatter SIGNING_TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
+  /** The time in which a new server starts and dismisses its predecessor. */
+  private static final Duration REPLACEMENT_TIME = Duration.ofSeconds(25);
+
   void restart() {
     Server server = site.anyServer();
     simulation.command(
@@ -45,6 +49,58 @@ record ServerCommands(Simulation simulation, Site site) {
           return Reply.of(server);
         });
     start(List.of(server));
+  }
+
+  /**
+   * Replaces a server, at times during a rollout. The deployment must have settled, so that the
+   * lost folder is not the only evidence of anything.
+   */
+  void replace() {
+    Server server = site.anyServer();
+    if (simulation.oneIn(2)) {
+      rollOut();
+      simulation.sleep(Duration.ofMillis(simulation.random().nextInt(3_000)));
+    }
+    String id = idOf(server).require();
+    simulation.log("replace %s", server);
+    server.replace();
+    simulation.sleep(REPLACEMENT_TIME);
+    List<Servers.Summary> others = site.call(server, Servers.class, Servers::others).require();
+    Violation.require(
+        others.size() == site.deployment.servers().size() - 1
+            && others.stream().noneMatch(Servers.Summary::isUnreachable),
+        Violation.Rule.EFFECT,
+        "The replacement of %s lists %s",
+        id,
+        others);
+  }
+
+  /** Tries to dismiss a server that runs or is only paused, at times during a rollout. */
+  void dismiss() {
+    Server server = site.anyServer();
+    idOf(server)
+        .ifSucceeded(
+            id -> {
+              if (simulation.oneIn(2)) {
+                rollOut();
+              }
+              if (simulation.oneIn(2)) {
+                simulation.faults.pause(server);
+              }
+              Reply<?> reply =
+                  simulation.command(
+                      "server:dismiss " + server,
+                      () -> site.call(Servers.class, servers -> servers.dismiss(id)));
+              Violation.require(
+                  !reply.succeeded() || !simulation.faults.struck().isEmpty(),
+                  Violation.Rule.EFFECT,
+                  "%s was dismissed while it ran",
+                  server);
+            });
+  }
+
+  private Reply<String> idOf(Server server) {
+    return site.call(server, Servers.class, servers -> servers.selfWithoutChecks().id());
   }
 
   private void start(List<Server> servers) {

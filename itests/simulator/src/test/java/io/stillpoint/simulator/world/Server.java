@@ -47,12 +47,12 @@ public final class Server {
   private final Kernel kernel = Kernel.current();
   private final String name;
   private final Deployment deployment;
-  private final Path folder;
-  private final PluginHost plugins;
   private final Map<String, String> settings;
   private final Map<Instance, Database> databases;
   private final List<Connection> connections = new ArrayList<>();
   private Duration clockError = Duration.ZERO;
+  private Path folder;
+  private PluginHost plugins;
   private SimulatedProcess process;
 
   /** Null while the process starts or stops. */
@@ -60,11 +60,21 @@ public final class Server {
 
   Server(String name, Deployment deployment) {
     this.name = name;
-    plugins = new PluginHost(name);
     this.deployment = deployment;
     settings = new HashMap<>(deployment.settings());
     databases = new EnumMap<>(deployment.databases());
-    folder = kernel.files().getPath("/" + name);
+    install(kernel.files().getPath("/" + name));
+  }
+
+  /** Kills the server, and starts one that has only its settings and the master key. */
+  public void replace() {
+    process.kill();
+    install(folder.resolveSibling(folder.getFileName() + "+"));
+  }
+
+  private void install(Path emptyFolder) {
+    folder = emptyFolder;
+    plugins = new PluginHost(name);
     try {
       Files.createDirectories(folder.resolve("data"));
       Files.writeString(

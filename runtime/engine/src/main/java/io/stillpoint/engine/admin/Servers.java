@@ -6,7 +6,7 @@ import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Manages the servers of the cluster and the metadata store that they share. Methods block, and
+ * Manages the servers of the deployment and the metadata store that they share. Methods block, and
  * throw {@link AdminException} on failure. Thread-safe.
  */
 @ProviderType
@@ -16,7 +16,7 @@ public interface Servers {
     OK,
     WARNING,
     FAILED,
-    /** The server has not reported for a minute. */
+    /** The server has not reported for 15 seconds. */
     UNREACHABLE
   }
 
@@ -82,10 +82,7 @@ public interface Servers {
    */
   Summary selfWithoutChecks();
 
-  /**
-   * Lists the other servers by ID. A server leaves the list when it shuts down, or after a day
-   * without contact.
-   */
+  /** Lists the other servers by ID. A server leaves the list when it shuts down or is dismissed. */
   List<Summary> others();
 
   /**
@@ -93,6 +90,12 @@ public interface Servers {
    * block.
    */
   List<Summary> lastKnownOthers();
+
+  /**
+   * Removes a server from the list, and returns its last report. Watches a server that has reported
+   * lately for some seconds, and fails if it reports again.
+   */
+  Summary dismiss(String id);
 
   /**
    * Moves the metadata store to an instance while item requests continue. Does nothing if it is

@@ -13,19 +13,16 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.time.Countdown;
-import io.stillpoint.engine.time.EngineClock;
+import io.stillpoint.engine.deployment.Sightings.Sighting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -37,6 +34,11 @@ import org.slf4j.LoggerFactory;
  * Keeps the servers' reports in the metadata store, and tells which servers are live and which
  * instances they reach. Methods that take a deadline block, and fail as {@link Metadata} does.
  * Thread-safe.
+ *
+ * <p>A server is live while its report keeps changing. This server measures the silence of another
+ * in its own successful heartbeats, so neither a wrong clock, nor its own pause, nor an outage of
+ * the store makes the others look dead. Dismissing a server only deletes its report. If that server
+ * is still running, its next heartbeat writes the report again.
  */
 @Component(service = ServerRegistry.class)
 public final class ServerRegistry {
@@ -47,8 +49,15 @@ public final class ServerRegistry {
   /** The key in a report's instances that stands for all those that it does not name. */
   public static final String ANY_OTHER = "*";
 
-  private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
-  private static final Duration RETENTION = Duration.ofDays(1);
+  /** The time between the calls of {@link #heartbeat}. */
+  public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
+
+  /** The silence after which a server is not live. */
+  private static final Duration MAX_SILENCE = HEARTBEAT_INTERVAL.multipliedBy(5);
+
+  /** The silence after which a server is dismissed although no other has replaced it. */
+  private static final Duration RETENTION = Duration.ofHours(1);
+
   private static final int MAX_SERVERS = 10_000;
 
   /** Whether a server can use an instance. */
@@ -80,16 +89,19 @@ public final class ServerRegistry {
     }
   }
 
-  /** Another server's last report, and whether that server is still reporting. */
-  public record Peer(Report report, boolean live) {}
-
-  /** The revision of a row as this server last saw it, and when that sighting stops counting. */
-  private record Sighting(long revision, Countdown silent) {}
+  /** Another server's last report, and for how long this server has waited for the next. */
+  public record Peer(Report report, Duration silence) {
+    public boolean live() {
+      return silence.compareTo(MAX_SILENCE) < 0;
+    }
+  }
 
   private final Metadata metadata;
-  private final EngineClock clock;
   private final String id;
-  private final Map<String, Sighting> sightings = new ConcurrentHashMap<>();
+  private final Sightings sightings = new Sightings();
+
+  /** Whether this is the first start of this server's data folder. */
+  private final boolean isNew;
 
   @Activate
   public ServerRegistry(
@@ -97,13 +109,13 @@ public final class ServerRegistry {
       @Reference Metadata metadata,
       @Reference ServerFolder folder) {
     this.metadata = metadata;
-    clock = backends.clock();
-    id = readId(folder.path());
+    String newId = UUID.randomUUID().toString().substring(0, 8);
+    id = readId(folder.path(), newId);
+    isNew = id.equals(newId);
     backends.services().identifyServer(id, folder.path());
   }
 
-  private static String readId(@Nullable Path dataFolder) {
-    String id = UUID.randomUUID().toString().substring(0, 8);
+  private static String readId(@Nullable Path dataFolder, String id) {
     try {
       if (dataFolder != null) {
         Path file = Files.createDirectories(dataFolder.resolve("data")).resolve("server.id");
@@ -141,78 +153,79 @@ public final class ServerRegistry {
     }
   }
 
-  /** Returns the other servers by ID, and deletes the reports that have expired. */
-  public List<Peer> others(Deadline deadline) {
-    try (Lease<CoordinationStore> lease = metadata.lease()) {
-      return others(lease.service(), deadline);
-    }
-  }
-
-  private List<Peer> others(CoordinationStore store, Deadline deadline) {
-    List<Peer> peers = new ArrayList<>();
-    for (VersionedRow row : store.keyValues().list(COLLECTION, "", MAX_SERVERS, deadline)) {
-      Report report = codec(row.key()).decode(row.value());
-      boolean live = isLive(row, report);
-      if (!live && age(report).compareTo(RETENTION) > 0) {
-        delete(store, row, deadline);
-      } else if (!report.id().equals(id)) {
-        peers.add(new Peer(report, live));
+  /**
+   * Stores this server's periodic report, and dismisses the servers that are gone. A new server
+   * replaces those that have not reported since it started.
+   */
+  public void heartbeat(Report own, Deadline deadline) {
+    put(own, deadline);
+    sightings.addSilence(HEARTBEAT_INTERVAL);
+    for (Sighting other : look(deadline)) {
+      boolean replaced = isNew && other.inherited();
+      if (other.silence().compareTo(replaced ? MAX_SILENCE : RETENTION) >= 0
+          && delete(other.row(), deadline)) {
+        LOG.info("Dismissed server {}, which has stopped reporting.", other.row().key());
       }
     }
-    return peers;
   }
 
-  /** Returns the reports of the other servers that are running. */
+  /** Dismisses a server. Returns false if it has made a later report than the given one. */
+  public boolean dismiss(Report last, Deadline deadline) {
+    return metadata
+        .get(COLLECTION, last.id())
+        .map(row -> decode(row).equals(last) && delete(row, deadline))
+        .orElse(true);
+  }
+
+  /** Returns the other servers by ID, whether live or not. */
+  public List<Peer> others(Deadline deadline) {
+    return look(deadline).stream()
+        .map(other -> new Peer(decode(other.row()), other.silence()))
+        .toList();
+  }
+
+  /** Returns the reports of the other live servers, or none if only this one has the store open. */
   public List<Report> running(Deadline deadline) {
-    try (Lease<CoordinationStore> lease = metadata.lease()) {
-      return lease.service().hasOtherServers(deadline)
-          ? others(lease.service(), deadline).stream().filter(Peer::live).map(Peer::report).toList()
-          : List.of();
-    }
+    return isAlone(deadline)
+        ? List.of()
+        : others(deadline).stream().filter(Peer::live).map(Peer::report).toList();
   }
 
   /** Returns the latest time that another server has reported, or empty if this one runs alone. */
   public Optional<Instant> latestOtherClock(Deadline deadline) {
+    return running(deadline).stream().map(Report::contact).max(Instant::compareTo);
+  }
+
+  private boolean isAlone(Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      if (!lease.service().hasOtherServers(deadline)) {
-        return Optional.empty();
-      }
-      return lease.service().keyValues().list(COLLECTION, "", MAX_SERVERS, deadline).stream()
-          .filter(row -> !row.key().equals(id))
-          .map(row -> codec(row.key()).decode(row.value()).contact())
-          .max(Instant::compareTo);
+      return !lease.service().hasOtherServers(deadline);
     }
   }
 
-  /**
-   * A server is live while its row keeps changing, whatever its clock says. Its clock serves only
-   * as a guess for a row that this server sees for the first time.
-   */
-  private boolean isLive(VersionedRow row, Report report) {
-    Sighting latest =
-        sightings.compute(
-            row.key(),
-            (key, last) -> {
-              if (last != null && last.revision() == row.revision()) {
-                return last;
-              }
-              boolean overdue = last == null && age(report).compareTo(MAX_SILENCE) > 0;
-              return new Sighting(
-                  row.revision(), clock.after(overdue ? Duration.ZERO : MAX_SILENCE));
-            });
-    return !latest.silent().hasPassed();
+  private List<Sighting> look(Deadline deadline) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
+      List<VersionedRow> rows =
+          lease.service().keyValues().list(COLLECTION, "", MAX_SERVERS, deadline).stream()
+              .filter(row -> !row.key().equals(id))
+              .toList();
+      // A server that starts alone need not wait to learn that the reports are left over.
+      boolean leftOver = !sightings.hasLooked() && !lease.service().hasOtherServers(deadline);
+      return sightings.update(rows, leftOver ? MAX_SILENCE : Duration.ZERO);
+    }
   }
 
-  private Duration age(Report report) {
-    return Duration.between(report.contact(), clock.instant());
-  }
-
-  private static void delete(CoordinationStore store, VersionedRow row, Deadline deadline) {
-    try {
-      store.keyValues().delete(COLLECTION, row.key(), row.revision(), deadline);
+  /** Deletes a report unless its server has replaced it. Returns whether it is gone. */
+  private boolean delete(VersionedRow row, Deadline deadline) {
+    try (Lease<CoordinationStore> lease = metadata.lease()) {
+      lease.service().keyValues().delete(COLLECTION, row.key(), row.revision(), deadline);
+      return true;
     } catch (StaleRevisionException e) {
-      // Its server has returned, or another one has deleted it.
+      return e.currentRevision() == 0;
     }
+  }
+
+  private static Report decode(VersionedRow row) {
+    return codec(row.key()).decode(row.value());
   }
 
   /** Returns the codec of a server's report. The ID is the key of its row. */

@@ -1,9 +1,11 @@
 package io.stillpoint.engine.rollouts;
 
+import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.server.audit.AuditEvent;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a server has made of its turn in a rollout. It is not signed: a forged one can hurry or
@@ -58,5 +60,14 @@ record Receipt(String rollout, Rollout.State state, Outcome outcome, Optional<St
 
   void store(Metadata metadata, String server) {
     metadata.put(COLLECTION, server, DeploymentFormat.RECEIPT.encode(this));
+  }
+
+  /** Deletes the receipts of all but the given servers. */
+  static void retain(Metadata metadata, Set<String> servers) {
+    for (String server : metadata.list(COLLECTION, "", VersionedRow::key)) {
+      if (!servers.contains(server)) {
+        metadata.delete(COLLECTION, server);
+      }
+    }
   }
 }

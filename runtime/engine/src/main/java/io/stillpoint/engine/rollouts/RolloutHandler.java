@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -31,6 +32,11 @@ final class RolloutHandler implements JobHandler {
 
   /** Ends the turn of a server that runs but does not act, as one without the master key does. */
   private static final Duration MAX_TURN = Duration.ofMinutes(3);
+
+  /**
+   * A server cannot report while its turn restarts its home instance, so it may be silent longer.
+   */
+  private static final Duration MAX_SILENCE_IN_TURN = Duration.ofMinutes(1);
 
   private final EngineClock clock;
   private final Metadata metadata;
@@ -88,6 +94,7 @@ final class RolloutHandler implements JobHandler {
       if (!next.isActive()) {
         // No other rollout can be publishing a jar yet.
         jars.retainInStore(() -> store.read().content().needed());
+        deleteReceiptsOfFormerServers(rollout);
       }
       if (!next.equals(rollout)) {
         store.update(
@@ -105,9 +112,8 @@ final class RolloutHandler implements JobHandler {
     Rollout rollout = current.rollout();
     SortedSet<String> running = new TreeSet<>(Set.of(servers.id()));
     // By their reports: a server that restarts its home instance has no connection to the store.
-    servers.others(TableData.defaultDeadline()).stream()
-        .filter(ServerRegistry.Peer::live)
-        .forEach(server -> running.add(server.report().id()));
+    List<Peer> others = servers.others(TableData.defaultDeadline());
+    others.stream().filter(Peer::live).forEach(server -> running.add(server.report().id()));
     List<String> remaining =
         running.stream().filter(server -> !rollout.servers().contains(server)).toList();
     work = new Work(rollout.servers().size() - 1, rollout.servers().size() + remaining.size());
@@ -126,7 +132,9 @@ final class RolloutHandler implements JobHandler {
           ? fail(rollout, receipt.describeFailure())
           : failOrPassOn(rollout, remaining, receipt.describeFailure());
     }
-    boolean stopped = !running.contains(rollout.currentServer());
+    boolean stopped =
+        !running.contains(rollout.currentServer())
+            && (receipt == null || !mayBeAtWork(rollout.currentServer(), others));
     if (!stopped && !current.limit().hasPassed()) {
       return rollout;
     }
@@ -142,6 +150,19 @@ final class RolloutHandler implements JobHandler {
     return receipt == null && stopped
         ? passOn(rollout, remaining)
         : failOrPassOn(rollout, remaining, reason);
+  }
+
+  private static boolean mayBeAtWork(String server, List<Peer> others) {
+    return others.stream()
+        .filter(peer -> peer.report().id().equals(server))
+        .anyMatch(peer -> peer.silence().compareTo(MAX_SILENCE_IN_TURN) < 0);
+  }
+
+  /** Keeps the receipt of the last turn, which this step needs if it is repeated. */
+  private void deleteReceiptsOfFormerServers(Rollout rollout) {
+    Set<String> kept = new TreeSet<>(List.of(servers.id(), rollout.currentServer()));
+    servers.others(TableData.defaultDeadline()).forEach(peer -> kept.add(peer.report().id()));
+    Receipt.retain(metadata, kept);
   }
 
   private static Rollout failOrPassOn(Rollout rollout, List<String> remaining, String reason) {

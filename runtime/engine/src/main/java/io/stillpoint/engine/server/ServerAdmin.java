@@ -17,7 +17,9 @@ import io.stillpoint.engine.deployment.HomeMover;
 import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.ServerRegistry.Peer;
 import io.stillpoint.engine.deployment.ServerRegistry.Reach;
+import io.stillpoint.engine.deployment.ServerRegistry.Report;
 import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.LocalJob;
@@ -26,6 +28,7 @@ import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.hook.StepListener;
+import io.stillpoint.support.concurrent.Wait;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -34,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -53,13 +57,19 @@ import org.slf4j.LoggerFactory;
 public final class ServerAdmin implements Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ServerAdmin.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   /** Short, so that a server appears soon after its metadata store has become available. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** How long after the engine's start a backend may still be registering its instances. */
   private static final Duration STARTUP = Duration.ofSeconds(15);
+
+  /** The silence that confirms an operator's word that a server is gone. */
+  private static final Duration DISMISSAL_SILENCE =
+      ServerRegistry.HEARTBEAT_INTERVAL.multipliedBy(3);
+
+  private static final Duration DISMISSAL_TIMEOUT = Duration.ofSeconds(20);
 
   private static final int BUSIEST = 50;
 
@@ -118,12 +128,14 @@ public final class ServerAdmin implements Servers {
     mover = new HomeMover(backends, metadata, identities, homeLocator, StepListener.none());
     this.servers = servers;
     startup = backends.clock().after(STARTUP);
-    // Two threads, because a health check can take seconds, and a change of an instance is urgent.
+    // Two threads, because a health check can take seconds, and must not delay a heartbeat.
     scheduler = new Scheduler(backends.clock(), "server-report", 2);
     listener = instance -> scheduler.schedule(this::reportChangedInstances, Duration.ZERO);
     backends.services().addListener(listener);
     scheduler.repeat(this::reportChangedInstances, Duration.ZERO, TICK);
     scheduler.repeat(this::reportHealth, TICK, TICK);
+    scheduler.repeat(
+        () -> ifShared(() -> report(servers::heartbeat)), TICK, ServerRegistry.HEARTBEAT_INTERVAL);
   }
 
   @Override
@@ -151,6 +163,58 @@ public final class ServerAdmin implements Servers {
         servers.others(Deadline.after(TIMEOUT)).stream().map(ServerReports::toSummary).toList();
     lastKnownOthers = others;
     return others;
+  }
+
+  @Override
+  public Summary dismiss(String id) {
+    if (id.equals(servers.id())) {
+      throw stillRunning(id);
+    }
+    return AdminErrors.translate(
+        "server:list",
+        () -> {
+          Peer peer =
+              find(id)
+                  .orElseThrow(
+                      () ->
+                          new AdminException(
+                              "There is no server '"
+                                  + id
+                                  + "'. It may be dismissed already; see server:list."));
+          if (!Wait.until(
+              Deadline.after(DISMISSAL_TIMEOUT), TICK, () -> !isInDoubt(peer.report()))) {
+            throw new AdminException(
+                "Cannot tell whether server "
+                    + id
+                    + " has stopped, because this one cannot report either. See health:check.");
+          }
+          if (!servers.dismiss(peer.report(), Deadline.after(TIMEOUT))) {
+            throw stillRunning(id);
+          }
+          readOthers();
+          return ServerReports.toSummary(peer);
+        });
+  }
+
+  /** Returns whether a server has neither made a later report, nor been silent for long enough. */
+  private boolean isInDoubt(Report last) {
+    return find(last.id())
+        .filter(
+            peer -> peer.report().equals(last) && peer.silence().compareTo(DISMISSAL_SILENCE) < 0)
+        .isPresent();
+  }
+
+  private Optional<Peer> find(String id) {
+    return servers.others(Deadline.after(TIMEOUT)).stream()
+        .filter(peer -> peer.report().id().equals(id))
+        .findAny();
+  }
+
+  private static AdminException stillRunning(String id) {
+    return new AdminException(
+        "Server "
+            + id
+            + " is running, and was not dismissed. It leaves the list when you stop it.");
   }
 
   @Override
@@ -183,13 +247,13 @@ public final class ServerAdmin implements Servers {
     }
     ifShared(
         () -> {
-          // Purges expired rows, and fails before the checks run if the store is unavailable.
+          // Fails before the checks run if the store is unavailable.
           readOthers();
           lastHealth = checkHealth();
           boolean starting = lastHealth.status() == Status.FAILED || healthSource == null;
           quickReports = starting ? Math.max(0, quickReports - 1) : 0;
-          nextCheck = backends.clock().after(quickReports > 0 ? Duration.ZERO : REPORT_INTERVAL);
-          report();
+          nextCheck = backends.clock().after(quickReports > 0 ? Duration.ZERO : CHECK_INTERVAL);
+          report(servers::put);
         });
   }
 
@@ -197,7 +261,7 @@ public final class ServerAdmin implements Servers {
     ifShared(
         () -> {
           if (!reach().equals(reported) || !setup().equals(reportedSetup)) {
-            report();
+            report(servers::put);
           }
         });
   }
@@ -212,10 +276,10 @@ public final class ServerAdmin implements Servers {
     }
   }
 
-  private synchronized void report() {
+  private synchronized void report(BiConsumer<Report, Deadline> store) {
     Map<String, Reach> instances = reach();
     List<Map<String, String>> setup = setup();
-    servers.put(
+    store.accept(
         ServerReports.toReport(describeSelf(lastHealth), instances), Deadline.after(TIMEOUT));
     reported = instances;
     reportedSetup = setup;
@@ -326,7 +390,7 @@ public final class ServerAdmin implements Servers {
         servers.leave(Deadline.after(TICK));
       }
     } catch (StorageException | ServiceException e) {
-      LOG.debug("This server stays listed until its report expires: {}", e.getMessage());
+      LOG.debug("This server stays listed until it is dismissed: {}", e.getMessage());
     }
   }
 }

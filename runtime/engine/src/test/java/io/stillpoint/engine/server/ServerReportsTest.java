@@ -2,6 +2,7 @@ package io.stillpoint.engine.server;
 
 import static io.stillpoint.engine.table.lifecycle.TestEngine.deadline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Status;
@@ -9,69 +10,108 @@ import io.stillpoint.engine.admin.Servers.Summary;
 import io.stillpoint.engine.admin.Usage;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
+import io.stillpoint.engine.deployment.ServerRegistry.Report;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.TestBackend;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("OPS-1")
+@Tag("OPS-17")
 class ServerReportsTest {
-  @Test
-  void marksSilentServerUnreachableAndForgetsItAfterOneDay() {
-    try (TestBackend backend = TestBackend.inMemory();
-        TestEngine engine = TestEngine.on(backend)) {
-      ServerRegistry servers = engine.deployment.servers;
-      Summary live = server("live", Duration.ZERO);
-      for (Summary server :
-          List.of(
-              server("live", Duration.ofHours(1)),
-              live,
-              server("silent", Duration.ofHours(23)),
-              server("gone", Duration.ofHours(25)),
-              server(servers.id(), Duration.ZERO))) {
-        servers.put(ServerReports.toReport(server, Map.of()), deadline());
-      }
-      List<Summary> others =
-          servers.others(deadline()).stream().map(ServerReports::toSummary).toList();
-      assertEquals(
-          List.of(Status.WARNING, Status.UNREACHABLE),
-          others.stream().map(Summary::health).toList());
-      assertEquals(live, others.get(0));
-      assertEquals(
-          Optional.empty(), backend.coordination().keyValues().get("server", "gone", deadline()));
-    }
+  private final TestBackend backend = TestBackend.inMemory();
+  private final TestEngine engine = TestEngine.on(backend);
+  private final ServerRegistry servers = engine.deployment.servers;
+
+  @AfterEach
+  void close() {
+    engine.close();
+    backend.close();
   }
 
   @Test
-  @Tag("OPS-17")
+  void listsWhatAnotherServerReports() {
+    beat(1);
+    Summary other = server("other", Duration.ZERO);
+    servers.put(ServerReports.toReport(other, Map.of()), deadline());
+    assertEquals(other, ServerReports.toSummary(servers.others(deadline()).get(0)));
+  }
+
+  @Test
   void countsServerAsLiveWhileItReportsWhateverItsClockSays() {
-    try (TestBackend backend = TestBackend.inMemory();
-        TestEngine engine = TestEngine.on(backend)) {
-      ServerRegistry servers = engine.deployment.servers;
-      for (int report = 0; report < 2; report++) {
-        servers.put(
-            ServerReports.toReport(server("late", Duration.ofHours(1)), Map.of()), deadline());
-        servers.put(
-            ServerReports.toReport(server("soon", Duration.ofHours(-1)), Map.of()), deadline());
-        servers.others(deadline());
-      }
-      assertEquals(
-          List.of(true, true), servers.others(deadline()).stream().map(Peer::live).toList());
+    for (int i = 0; i < 10; i++) {
+      beat(1);
+      report("late", Duration.ofDays(2));
+      report("soon", Duration.ofDays(-2));
+      assertEquals(Map.of("late", true, "soon", true), liveness());
+    }
+    beat(5);
+    assertEquals(Map.of("late", false, "soon", false), liveness());
+  }
 
-      engine.clock.advance(Duration.ofMinutes(2));
+  @Test
+  void countsNoSilenceWhileItCannotReportItself() {
+    join("other");
+    engine.clock.advance(Duration.ofHours(2));
+    beat(1);
+    assertEquals(Map.of("other", true), liveness());
+  }
 
-      assertEquals(
-          List.of(false, false), servers.others(deadline()).stream().map(Peer::live).toList());
+  @Test
+  void replacesOnlyServerThatWasSilentFromTheStart() {
+    report("before", Duration.ZERO);
+    join("after");
+    beat(5);
+    assertEquals(Map.of("after", false), liveness());
+  }
+
+  @Test
+  void dismissesServerAfterOneHourOfSilence() {
+    join("other");
+    beat(1_199);
+    assertEquals(Map.of("other", false), liveness());
+    beat(1);
+    assertEquals(Map.of(), liveness());
+  }
+
+  @Test
+  void keepsServerThatReportsDuringItsDismissal() {
+    Report seen = join("other");
+    report("other", Duration.ofSeconds(-3));
+    assertFalse(servers.dismiss(seen, deadline()));
+    assertEquals(Map.of("other", true), liveness());
+  }
+
+  private Report join(String id) {
+    beat(1);
+    report(id, Duration.ZERO);
+    return servers.others(deadline()).get(0).report();
+  }
+
+  private void beat(int times) {
+    for (int i = 0; i < times; i++) {
+      servers.heartbeat(
+          ServerReports.toReport(server(servers.id(), Duration.ZERO), Map.of()), deadline());
     }
   }
 
-  private static Summary server(String id, Duration silence) {
-    Instant contact = Instant.ofEpochMilli(System.currentTimeMillis()).minus(silence);
+  private void report(String id, Duration clockLag) {
+    servers.put(ServerReports.toReport(server(id, clockLag), Map.of()), deadline());
+  }
+
+  private Map<String, Boolean> liveness() {
+    return servers.others(deadline()).stream()
+        .collect(Collectors.toMap(peer -> peer.report().id(), Peer::live));
+  }
+
+  private static Summary server(String id, Duration clockLag) {
+    Instant contact = Instant.ofEpochMilli(System.currentTimeMillis()).minus(clockLag);
     return new Summary(
         id,
         "host",

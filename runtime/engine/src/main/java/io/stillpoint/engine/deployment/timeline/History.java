@@ -118,12 +118,12 @@ public record History(
 
   private boolean hasMark(Map.Entry<String, Long> mark) {
     Long own = marks.get(mark.getKey());
-    return own == null ? mayHaveEvictedMarks() : own >= mark.getValue();
+    return own == null ? mayHaveEvicted(mark.getValue()) : own >= mark.getValue();
   }
 
-  /** If so, a missing mark is no evidence of a rollback. */
-  private boolean mayHaveEvictedMarks() {
-    return marks.size() == MAX_MARKS;
+  /** If so, a missing mark is no evidence of a rollback. The oldest marks are evicted first. */
+  private boolean mayHaveEvicted(long mark) {
+    return marks.size() == MAX_MARKS && mark < Collections.min(marks.values());
   }
 
   /**
