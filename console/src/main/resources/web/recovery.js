@@ -1,10 +1,11 @@
-// Backups, and the archives for point-in-time recovery.
+// The recovery plan, backups, and the archives for point-in-time recovery.
 
 import * as format from './format.js';
 import { progressBar, recentJobs } from './jobs.js';
 import {
   backUpButton, restoreButton, restoreToTimeButton, timeline, verifyBackupButton, windowsOf,
 } from './recovery-dialogs.js';
+import { recoveryPlan } from './recovery-plan.js';
 import { resources } from './store.js';
 import { Component, badge, caption, card, el, empty, paged, problem, search, tableLink, withData } from './ui.js';
 
@@ -64,6 +65,7 @@ export class RecoveryPage extends Component {
     const none = text ? empty('No backup matches the filter')
       : empty('No backups yet', 'Choose Back up, or set a schedule in etc/io.stillpoint.backup.cfg.');
     return [
+      recoveryPlan(),
       el('.toolbar',
         search(filter, 'Filter by table or backup name', (value) => this.setState({ filter: value })),
         backUpButton(tables)),

@@ -1,53 +1,189 @@
 package io.stillpoint.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.command.Invoker;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Backends;
-import io.stillpoint.engine.admin.Disagreement;
-import io.stillpoint.engine.admin.Recovery;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Area;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.FindingSource;
+import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.engine.admin.RecoveryPlan;
+import io.stillpoint.engine.admin.RecoveryPlan.Section;
+import io.stillpoint.engine.admin.RecoveryPlanner;
+import io.stillpoint.server.audit.Actor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the requests and output of {@code table:recover}. */
-@Tag("OPS-1")
+/** Tests what {@code recover} shows, and what it applies with which consent. */
+@Tag("OPS-21")
 class RecoverCommandTest {
-  private final List<String> requests = new ArrayList<>();
+  private final Map<String, Section> sections = new TreeMap<>();
+  private final List<String> applied = new ArrayList<>();
   private final List<BackendSummary> instances = new ArrayList<>();
-  private final TestShell.Answer recordRequest =
-      arguments -> requests.add(Stream.of(arguments).skip(1).toList().toString());
+  private final RecoveryPlanner planner = () -> new RecoveryPlan(List.copyOf(sections.values()));
+  private final TestShell shell =
+      new TestShell(
+          planner,
+          TestShell.stub(Backends.class, Map.of("list", instances)),
+          TestShell.noBundles());
 
-  private TestShell shell(Disagreement... found) {
-    return new TestShell(
-        TestShell.stub(
-            Recovery.class,
-            Map.of("disagreements", List.of(found), "use", recordRequest, "forget", recordRequest)),
-        TestShell.stub(Backends.class, Map.of("list", instances)),
-        TestShell.noBundles());
+  private void find(Area area, String subject, Consent consent) {
+    find(
+        area,
+        subject,
+        new Remedy(
+            "fix",
+            "Fixes it.",
+            consent,
+            () -> {
+              applied.add(subject);
+              sections.remove(subject);
+            }));
+  }
+
+  private void find(Area area, String subject, Remedy remedy) {
+    sections.put(
+        subject,
+        new Section(
+            area, List.of(new Finding(subject, "Broken.", List.of(remedy))), Optional.empty()));
+  }
+
+  private String firstPrintedCommand() {
+    return shell
+        .run("recover")
+        .lines()
+        .map(String::strip)
+        .filter(line -> line.startsWith("recover "))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private String runRemotely(Set<Permission> permissions, String... arguments) {
+    return shell.runAs(
+        Invoker.remote(new Actor("remote", "ada", ""), permissions), "recover", arguments);
   }
 
   @Test
-  void appliesOnlySafeRemediesByItself() {
-    TestShell shell =
-        shell(
-            new Disagreement("1", "Music", "Moved.", "pg", List.of()),
-            new Disagreement("1", "Songs", "Lost.", "", List.of("a remedy")));
+  void showsPlanWithoutApplyingIt() {
+    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    shell.assertPrints("recover", "table/Music: Broken.\n Planned (fix): Fixes it.");
+    shell.assertPrints("recover --json", "\"consent\":\"ROUTINE\",\"selected\":true");
+    assertEquals(List.of(), applied);
+  }
+
+  @Test
+  void appliesConfirmedPlanOnceInOrderOfAreas() {
+    find(Area.BACKUP_STORE, "backups", Consent.ROUTINE);
+    find(Area.INSTANCES, "instance/main", Consent.ROUTINE);
+    String command = firstPrintedCommand();
+    shell.assertPrints(command, "Applied (fix): Fixes it.\n\nNothing needs recovery.");
+    shell.run(command);
+    assertEquals(List.of("instance/main", "backups"), applied);
+  }
+
+  @Test
+  void refusesCodeOnceAnEffectHasChanged() {
+    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    String command = firstPrintedCommand();
+    find(
+        Area.TABLES,
+        "table/Music",
+        new Remedy("fix", "Does more.", Consent.ROUTINE, () -> applied.add("more")));
+    assertTrue(shell.assertFails(command).output().contains("Does more."));
+    assertEquals(List.of(), applied);
+  }
+
+  @Test
+  void leavesChoicesToOperatorAndFails() {
+    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    find(Area.TABLES, "table/Songs", Consent.CHOICE);
+    assertTrue(shell.assertFails("recover --yes").output().contains("--choose table/Songs=fix"));
+    assertEquals(List.of("table/Music"), applied);
+  }
+
+  @Test
+  void appliesNothingUnlessDiscardingWritesIsAllowed() {
+    find(Area.INSTANCES, "instance/main", Consent.ROUTINE);
+    find(Area.TABLES, "table/Music", Consent.DISCARDS_WRITES);
+    String command = firstPrintedCommand();
+    shell.assertFails(command.replace(" --discard-writes", ""));
+    assertEquals(List.of(), applied);
+    shell.run(command);
+    assertEquals(List.of("instance/main", "table/Music"), applied);
+  }
+
+  @Test
+  void appliesNothingAfterMistypedChoice() {
+    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    shell.assertFails("recover --yes --choose table/music=skip");
+    shell.assertFails("recover --yes --choose table/Music=skp");
+    assertEquals(List.of(), applied);
+  }
+
+  @Test
+  void stopsAtFailedRemedyUnlessItIsSkipped() {
+    find(
+        Area.INSTANCES,
+        "instance/main",
+        new Remedy(
+            "fix",
+            "Fails.",
+            Consent.ROUTINE,
+            () -> {
+              throw new AdminException("Read-only.");
+            }));
+    find(Area.TABLES, "table/Music", Consent.ROUTINE);
     assertEquals(
-        "Would serve 'Music' from 'pg'.\nMusic: Moved.\nSongs: Lost.\n  a remedy",
-        shell.assertFails("table:recover --dry-run").output());
-    assertTrue(
-        shell.assertFails("table:recover --json").output().contains("\"remedies\":[\"a remedy\"]"));
-    assertEquals(List.of("[Music, pg, false, true]", "[Music, pg, false, false]"), requests);
+        "Recovery stopped at instance/main: Read-only.",
+        shell.assertFails("recover --yes").getMessage());
+    assertEquals(List.of(), applied);
+    shell.assertFails("recover --yes --choose instance/main=skip");
+    assertEquals(List.of("table/Music"), applied);
   }
 
   @Test
-  void failsAndNamesInstanceThatItCouldNotCheck() {
+  void onlyShowsWhatRemedyHasRevealed() {
+    find(
+        Area.INSTANCES,
+        "instance/main",
+        new Remedy(
+            "fix",
+            "Serves it.",
+            Consent.ROUTINE,
+            () -> find(Area.TABLES, "table/Music", Consent.ROUTINE)));
+    assertTrue(shell.assertFails("recover --yes").output().contains("table/Music: Broken."));
+    assertEquals(List.of(), applied);
+  }
+
+  @Test
+  void namesAreaThatItCouldNotExamine() {
+    sections.put(
+        "",
+        Section.examine(
+            TestShell.stub(
+                FindingSource.class,
+                Map.of("area", Area.BACKUP_STORE, "findings", new AdminException("Down.")))));
+    assertEquals(
+        "The plan is incomplete.\n  The backup store could not be examined: Down.",
+        shell.assertFails("recover --yes").output());
+  }
+
+  @Test
+  void namesInstanceThatItCouldNotExamine() {
     instances.add(
         new BackendSummary(
             "pg",
@@ -58,23 +194,28 @@ class RecoverCommandTest {
             false,
             true,
             "key"));
-
-    String output = shell().assertFails("table:recover --dry-run").output();
-
-    assertTrue(output.contains("'pg' could not be checked"), output);
+    assertTrue(shell.assertFails("recover --yes").output().contains("'pg' could not be examined"));
   }
 
   @Test
-  void passesOnOperatorsDecision() {
-    TestShell shell = shell();
-    shell.assertPrints("table:recover", "agree with the name registry");
-    shell.assertPrints(
-        "table:recover Music --use pg --discard-writes", "Now serving 'Music' from 'pg'.");
-    shell.assertPrints("table:recover Music --forget --dry-run", "Would forget 'Music'.");
-    assertEquals(List.of("[Music, pg, true, false]", "[Music, false, true]"), requests);
-    for (String invalid :
-        List.of("Music", "--discard-writes", "--use pg", "Music --use pg --forget")) {
-      shell.assertUsageError("table:recover " + invalid);
+  @Tag("OPS-20")
+  void letsViewerSeePlanAndAdministratorApplyIt() {
+    find(Area.TABLES, "table/Music", Consent.ROUTINE);
+    assertTrue(runRemotely(Set.of(Permission.VIEW)).contains("table/Music"));
+    assertThrows(CommandException.class, () -> runRemotely(Set.of(Permission.VIEW), "--yes"));
+    assertEquals(List.of(), applied);
+    runRemotely(Set.of(Permission.ADMINISTER), "--yes");
+    assertEquals(List.of("table/Music"), applied);
+  }
+
+  @Test
+  @Tag("OPS-20")
+  void signsNothingForRemoteOperator() {
+    for (Area area : List.of(Area.DECLARATIONS, Area.KEYS)) {
+      find(area, "record", Consent.ROUTINE);
+      assertThrows(
+          CommandException.class, () -> runRemotely(Set.of(Permission.ADMINISTER), "--yes"));
     }
+    assertEquals(List.of(), applied);
   }
 }

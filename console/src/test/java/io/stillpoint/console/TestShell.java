@@ -8,6 +8,7 @@ import io.stillpoint.console.backend.Instances;
 import io.stillpoint.console.command.CommandEnabler;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.Invoker;
 import io.stillpoint.console.command.Shell;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.plugins.BackendBundles;
@@ -163,6 +164,10 @@ public final class TestShell {
   public String run(String line) {
     String[] words = line.split(" ", -1);
     return shell.execute(words[0], Arrays.copyOfRange(words, 1, words.length));
+  }
+
+  String runAs(Invoker invoker, String command, String... arguments) {
+    return shell.executeAs(invoker, command, arguments);
   }
 
   List<String> complete(String line) {

@@ -41,6 +41,7 @@ public record PlanReport(
   public static PlanReport of(
       RecoveryPlan plan, Map<String, String> choices, List<BackendSummary> instances) {
     List<Step> steps = plan.steps(choices);
+    String command = command(plan, choices);
     List<Entry> entries = new ArrayList<>();
     for (Finding finding : plan.findings()) {
       List<Offer> offers = new ArrayList<>();
@@ -58,14 +59,14 @@ public record PlanReport(
                 remedy.effect(),
                 remedy.consent(),
                 selected,
-                command(plan, extended)));
+                selected ? command : command(plan, extended)));
       }
       entries.add(new Entry(finding.subject(), finding.problem(), offers));
     }
     List<String> unexamined = unexamined(plan, instances);
     return steps.isEmpty()
         ? new PlanReport(entries, unexamined, "", "")
-        : new PlanReport(entries, unexamined, RecoveryPlan.code(steps), command(plan, choices));
+        : new PlanReport(entries, unexamined, RecoveryPlan.code(steps), command);
   }
 
   private static List<String> unexamined(RecoveryPlan plan, List<BackendSummary> instances) {

@@ -17,11 +17,13 @@ import io.stillpoint.console.health.HealthMonitor;
 import io.stillpoint.console.metrics.MetricsCollector;
 import io.stillpoint.console.output.Json;
 import io.stillpoint.console.probe.Probe;
+import io.stillpoint.console.recovery.PlanReport;
 import io.stillpoint.console.server.KnownServers;
 import io.stillpoint.engine.admin.BackendDetails;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Poller;
+import io.stillpoint.engine.admin.RecoveryPlanner;
 import io.stillpoint.engine.admin.RequestCounts;
 import io.stillpoint.engine.admin.RequestStatistics;
 import io.stillpoint.engine.admin.Servers;
@@ -68,6 +70,7 @@ public final class StatusApi {
           "servers",
           "migrations",
           "archives",
+          "recovery",
           "instances");
 
   /** A resource of one table, such as {@code table:000000000000:Music}. */
@@ -96,6 +99,7 @@ public final class StatusApi {
   @Reference volatile Optional<MetricsCollector> metricsService;
   @Reference volatile Optional<SharedConfiguration> configurationService;
   @Reference volatile Optional<BackendBundles> bundleService;
+  @Reference volatile Optional<RecoveryPlanner> plannerService;
   @Reference Instances instances;
   @Reference PluginApi plugins;
   @Reference RecoveryApi recovery;
@@ -211,6 +215,7 @@ public final class StatusApi {
       case "servers" -> KnownServers.read(require(serverService));
       case "migrations" -> require(migrationService).list();
       case "archives" -> require(disasterRecoveryService).archivedTables();
+      case "recovery" -> PlanReport.of(require(plannerService).plan(), Map.of(), instances.list());
       case "health" ->
           DeploymentHealth.byCause(
               DeploymentHealth.combine(
