@@ -103,7 +103,7 @@ class SwapCommandsTest {
     String status =
         shell(Map.of("list", List.of(swap(State.CUT_OVER, null, Progress.NONE, true))))
             .run("swap:status");
-    assertTrue(status.contains("table:recover"), status);
+    assertTrue(status.contains("recover"), status);
     assertFalse(status.contains("swap:finish") || status.contains("swap:back"), status);
   }
 

@@ -38,7 +38,7 @@ public final class InstanceAccept extends ShellCommand {
   protected String execute() {
     return switch (require(recoveryService).accept(instance, discardWrites)) {
       case CHOSEN ->
-          "'%s' now serves this database, on a new timeline. Check its tables with table:recover --dry-run."
+          "'%s' now serves this database, on a new timeline. Check its tables with recover."
               .formatted(instance);
       case ACKNOWLEDGED -> "Acknowledged the rollback of '%s'.".formatted(instance);
       case UNCHANGED -> "'%s' is serving, and has no rollback to acknowledge.".formatted(instance);

@@ -34,6 +34,6 @@ public final class Help extends ReadOnlyCommand {
 
   /** Omits optional options, which would make the list wider than a terminal. */
   private static String shortSynopsis(CommandLine.Help usage) {
-    return usage.synopsis(0).replaceAll("\\s+\\[--[^]]*]", "").replaceAll("\\s+", " ");
+    return usage.synopsis(0).replaceAll("\\s+\\[--[^]]*](\\.{3})?", "").replaceAll("\\s+", " ");
   }
 }

@@ -127,7 +127,7 @@ final class SwapFormatter {
       lines.add("Run swap:status " + table + " --wait to follow the progress.");
     }
     if (swaps.stream().anyMatch(SwapSummary::needsRecovery)) {
-      lines.add("Run table:recover --dry-run to see how a lost table can be recovered.");
+      lines.add("Run recover to see how a lost table can be recovered.");
     }
     if (swaps.stream().anyMatch(swap -> swap.actions().contains(JobAction.FINISH))) {
       lines.add("The old copy is kept as of cutover. Run swap:finish " + table + " to delete it,");

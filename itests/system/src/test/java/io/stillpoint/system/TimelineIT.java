@@ -197,10 +197,11 @@ class TimelineIT {
           second.awaitRefusal("is not the database that another server has been using");
 
           assertFalse(second.run("instance:info", "extra").contains("--discard-writes"));
-          assertFalse(second.run("table:recover", "--dry-run").contains("--discard-writes"));
+          assertFalse(second.run("recover").contains("--discard-writes"));
           assertFails(
-              second.run("table:recover", "Orders", "--forget", "--discard-writes"),
-              "Cannot recover 'Orders'");
+              second.run(
+                  "recover", "--choose", "table/Orders=abandon", "--discard-writes", "--yes"),
+              "no finding about table/Orders");
           assertFails(
               second.run("instance:accept", "extra", "--discard-writes"), "Another server serves");
           first.put(5, 5);

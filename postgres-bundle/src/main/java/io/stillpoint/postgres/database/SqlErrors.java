@@ -185,7 +185,7 @@ public final class SqlErrors {
           "The "
               + address.location()
               + " has lost Stillpoint's tables: it was recreated or is being restored."
-              + " The instance reconnects automatically; then run table:recover.",
+              + " The instance reconnects automatically; then run recover.",
           true,
           e);
     }

@@ -259,7 +259,7 @@ class LatestDataTest extends DeploymentsFixture {
         key.replace(right.id(), "1-outdated"),
         content.replace(right.id(), "1-outdated").replaceFirst("\"era\":\\d+", "\"era\":9"));
 
-    // Like table:recover, this gives the right copy a new revision.
+    // Like recover, this gives the right copy a new revision.
     server.client.ok("UpdateTable", "{'TableName':'Music','DeletionProtectionEnabled':true}");
     put(server, 2, 5);
     archive(server, "Music");

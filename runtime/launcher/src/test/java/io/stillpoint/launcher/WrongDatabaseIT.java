@@ -119,8 +119,9 @@ class WrongDatabaseIT {
     Files.delete(identity);
     String endpoint = Requests.endpoint(stillpoint.serve(START));
 
-    stillpoint.awaitShown("d", "table:recover --dry-run", "--use other");
-    StillpointProcess adopt = stillpoint.start("table:recover Kept --use other", "--data", "d");
+    stillpoint.awaitShown("d", "recover", "table/Kept=use-other");
+    StillpointProcess adopt =
+        stillpoint.start("recover --choose table/Kept=use-other --yes", "--data", "d");
     assertEquals(0, adopt.awaitExit(), adopt::transcript);
     assertTrue(Requests.request(endpoint, "ListTables", "{}").contains("Kept"));
   }

@@ -28,6 +28,7 @@ import io.stillpoint.engine.dynamodb.dispatch.Client;
 import io.stillpoint.engine.dynamodb.table.AccountOperations;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.format.table.TableDefinition;
@@ -46,6 +47,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -980,6 +982,21 @@ class MigrationTest {
     assertFalse(TestKeys.fingerprints(target.ring).containsAll(before));
     restart(Duration.ZERO, () -> change(2));
     awaitEqual();
+  }
+
+  @Test
+  @Tag("OPS-21")
+  void isNamedByRecoverOnlyAfterARollback() {
+    start(0);
+    awaitEqual();
+    Set<String> rolledBack = new HashSet<>();
+    var findings =
+        new MigrationFindings(target.engine.host, rolledBack::contains, target.migrations);
+    assertEquals(List.of(), findings.findings());
+    rolledBack.add(status().instance());
+    Remedies.apply(findings, "migration/Orders", "finish");
+    assertEquals(Migrations.State.FINISHED, status().state());
+    assertEquals(List.of(), findings.findings());
   }
 
   @Test

@@ -6,9 +6,12 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.Deployment;
-import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Area;
+import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Recovery;
+import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.admin.Tables;
@@ -16,6 +19,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.request.Caller;
 import io.stillpoint.migration.admin.Migrations;
 import io.stillpoint.simulator.model.LiveTable;
 import io.stillpoint.simulator.model.Setting;
@@ -28,13 +32,14 @@ import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -55,6 +60,8 @@ final class Operator {
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
       Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
+  private static final Pattern INSTANCE_SUBJECT = Pattern.compile("^instance/(\\w+)");
+  private static final Pattern TABLE_SUBJECT = Pattern.compile("^table/(?:(\\d+)/)?([^@]+)");
   private static final Pattern FAILED_JOB = Pattern.compile("^The last (backup|verification) of");
   private static final Pattern LAGGING_JOB =
       Pattern.compile(" is stalled\\. |^The migration of|^trigger-");
@@ -66,14 +73,6 @@ final class Operator {
   private final List<String> problems = new ArrayList<>();
   private final Set<Instance> reportedInstances = new HashSet<>();
   private final Set<TableName> reportedTables = new HashSet<>();
-
-  /** What a remedy costs, the least first. */
-  private enum Risk {
-    KEEPS_WRITES,
-    DISCARDS_WRITES,
-    USES_ROLLED_BACK_COPY,
-    KEEPS_NO_COPY
-  }
 
   /** Creates an operator, who accepts a loss of writes only if there is damage. */
   Operator(Simulation simulation, Site site, Optional<Damage> damage) {
@@ -109,9 +108,12 @@ final class Operator {
   List<String> makeRound() {
     problems.clear();
     site.deployment.servers().forEach(this::checkInstances);
-    if (problems.isEmpty()) {
+    if (!problems.isEmpty()) {
+      // An instance that does not serve may hold the best copy of a table.
+      site.deployment.servers().forEach(server -> recover(server, area -> area != Area.TABLES));
+    } else {
       site.deployment.servers().forEach(this::checkHealth);
-      list(Recovery.class, Recovery::disagreements).forEach(this::resolve);
+      recover(site.anyServer(), area -> true);
       list(Migrations.class, Migrations::list).forEach(this::checkMigration);
       list(Triggers.class, Triggers::list).forEach(new TriggerCommands(simulation, site)::attend);
       checkWork();
@@ -233,58 +235,46 @@ final class Operator {
         warning);
   }
 
+  private void recover(Server server, Predicate<Area> areas) {
+    RecoverCommand command = new RecoverCommand(simulation, site, server);
+    Reply<RecoveryPlan> plan = command.plan();
+    if (!plan.succeeded()) {
+      problems.add(plan.error());
+      return;
+    }
+    for (RecoveryPlan.Section section : plan.value().sections()) {
+      section.failure().ifPresent(problems::add);
+      if (areas.test(section.area())) {
+        section.findings().forEach(found -> resolve(command, found));
+      }
+    }
+  }
+
   /**
-   * Tries the remedies until one succeeds, those that keep most data first. A failure during a
-   * fault is no reason to give up more data.
+   * Tries the remedies until one succeeds. A failure during a fault is no reason to give up more
+   * data.
    */
-  private void resolve(Disagreement found) {
-    problems.add(found.toString());
+  private void resolve(RecoverCommand command, Finding found) {
+    String text = found.subject() + ": " + found.problem();
+    problems.add(text);
     boolean disturbed = !simulation.faults.haveEnded();
-    for (String remedy :
-        found.remedies().stream().sorted(Comparator.comparing(this::risk)).toList()) {
-      requireDamage(found.toString());
-      reportedTables.add(new TableName(found.account(), found.table()));
-      if (simulation.remedy(remedy, () -> apply(site, site.anyServer(), found, remedy)).succeeded()
-          || disturbed) {
+    for (Remedy remedy : new Choices(damage).inOrder(found)) {
+      requireDamage(text);
+      noteReport(found.subject());
+      if (command.apply(found, remedy).succeeded() || disturbed) {
         return;
       }
     }
   }
 
-  private Risk risk(String remedy) {
-    if (!remedy.contains("--use")) {
-      return Risk.KEEPS_NO_COPY;
+  private void noteReport(String subject) {
+    find(INSTANCE_SUBJECT, subject).map(Instance::named).ifPresent(reportedInstances::add);
+    Matcher table = TABLE_SUBJECT.matcher(subject);
+    if (table.find()) {
+      reportedTables.add(
+          new TableName(
+              Objects.requireNonNullElse(table.group(1), Caller.DEFAULT_ACCOUNT), table.group(2)));
     }
-    if (!remedy.contains("--discard-writes")) {
-      return Risk.KEEPS_WRITES;
-    }
-    if (damage.orElse(null) instanceof Damage.Rollback rollback
-        && remedy.contains("--use " + rollback.instance())) {
-      return Risk.USES_ROLLED_BACK_COPY;
-    }
-    return Risk.DISCARDS_WRITES;
-  }
-
-  /** Runs one of the commands that a disagreement lists. */
-  static Reply<?> apply(Site site, Server server, Disagreement found, String remedy) {
-    List<String> words = List.of(remedy.split(" "));
-    boolean discard = words.contains("--discard-writes");
-    if (words.contains("--use")) {
-      String instance = words.get(words.indexOf("--use") + 1);
-      return site.run(
-          server,
-          Recovery.class,
-          recovery -> recovery.use(found.account(), found.table(), instance, discard, false));
-    } else if (words.contains("--forget")) {
-      return site.run(
-          server,
-          Recovery.class,
-          recovery -> recovery.forget(found.account(), found.table(), discard, false));
-    } else if (words.get(0).equals("table:reclaim")) {
-      return site.call(
-          server, Tables.class, tables -> tables.reclaim(words.get(1), List.of(words.get(2))));
-    }
-    return Reply.failed(Reply.Outcome.NOT_SENT, "It only shows information.");
   }
 
   private void checkMigration(Migrations.Summary migration) {

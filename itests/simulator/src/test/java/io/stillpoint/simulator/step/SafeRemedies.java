@@ -1,6 +1,9 @@
 package io.stillpoint.simulator.step;
 
-import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Area;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
@@ -15,8 +18,8 @@ record SafeRemedies(Simulation simulation, Site site) {
     for (Server server : site.deployment.servers()) {
       site.call(server, BackendDirectory.class, BackendDirectory::instances)
           .ifSucceeded(instances -> instances.forEach(instance -> acceptIfAsked(server, instance)));
-      site.call(server, Recovery.class, Recovery::disagreements)
-          .ifSucceeded(found -> found.forEach(each -> resolve(server, each)));
+      RecoverCommand command = new RecoverCommand(simulation, site, server);
+      command.findings(Area.TABLES).forEach(found -> resolve(command, found));
     }
   }
 
@@ -30,10 +33,14 @@ record SafeRemedies(Simulation simulation, Site site) {
     }
   }
 
-  private void resolve(Server server, Disagreement found) {
+  private void resolve(RecoverCommand command, Finding found) {
     simulation
-        .pick(found.remedies().stream().filter(each -> !each.contains("--discard-writes")).toList())
-        .ifPresent(
-            remedy -> simulation.remedy(remedy, () -> Operator.apply(site, server, found, remedy)));
+        .pick(found.remedies().stream().filter(SafeRemedies::isSafe).toList())
+        .ifPresent(remedy -> command.apply(found, remedy));
+  }
+
+  /** Includes the deletion of an orphaned copy, which {@code table:reclaim} does without asking. */
+  private static boolean isSafe(Remedy remedy) {
+    return remedy.consent() != Consent.DISCARDS_WRITES || remedy.name().startsWith("delete-");
   }
 }

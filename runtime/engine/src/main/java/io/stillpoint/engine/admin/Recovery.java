@@ -1,6 +1,5 @@
 package io.stillpoint.engine.admin;
 
-import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -28,26 +27,4 @@ public interface Recovery {
    *     serves it
    */
   Acceptance accept(String instance, boolean discardWrites);
-
-  /** Returns the disagreements that the reachable instances show. */
-  List<Disagreement> disagreements();
-
-  /**
-   * Makes the copy on an instance serve its table, registering the table if necessary.
-   *
-   * @param discardWrites whether to accept a copy that may lack acknowledged writes
-   * @param dryRun whether only to validate the request
-   * @throws AdminException if the table needs no recovery, or the copy is absent, incomplete or not
-   *     accepted
-   */
-  void use(String account, String table, String instance, boolean discardWrites, boolean dryRun);
-
-  /**
-   * Unregisters a lost table, which frees its name.
-   *
-   * @param discardWrites must be true, to confirm that the table's data is given up
-   * @param dryRun whether only to validate the request
-   * @throws AdminException if a reachable instance has a complete copy
-   */
-  void forget(String account, String table, boolean discardWrites, boolean dryRun);
 }

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  * @param pauses the number of write pauses
  * @param pauseMillis the duration of the latest write pause
  * @param needsRecovery whether the table was lost after its cutover, so that the swap can be
- *     neither finished nor reversed before {@code table:recover}
+ *     neither finished nor reversed before {@code recover}
  * @param problem the reason why the swap is waiting or was aborted, or empty
  * @param actions what an operator can do with the whole swap now
  */

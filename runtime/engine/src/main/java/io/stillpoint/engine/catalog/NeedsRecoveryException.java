@@ -14,6 +14,6 @@ public final class NeedsRecoveryException extends ServiceException {
             + table.name()
             + "' needs recovery: its copy on '"
             + table.instance()
-            + "' is missing or outdated. Run table:recover in the server's shell.");
+            + "' is missing or outdated. Run recover in the server's shell.");
   }
 }

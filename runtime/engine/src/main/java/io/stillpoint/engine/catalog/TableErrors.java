@@ -33,7 +33,7 @@ public final class TableErrors {
         "Attempt to change a resource which is still in use: Table is in a swap between backends: "
             + table
             + ". End the swap with swap:finish or swap:abort in the server's shell."
-            + " If swap:status shows no open swap, run table:recover");
+            + " If swap:status shows no open swap, run recover");
   }
 
   /** Rejects a change to the settings of a migration's copy, or its deletion. */

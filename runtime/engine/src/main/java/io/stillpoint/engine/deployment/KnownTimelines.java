@@ -34,6 +34,11 @@ public final class KnownTimelines {
     return timelines.history(instance).map(history -> history.current().id()).orElse(null);
   }
 
+  /** Returns whether an instance was rolled back, and no operator has acknowledged that yet. */
+  public boolean awaitsAcknowledgment(String instance) {
+    return timelines.unacknowledgedRollback(instance).isPresent();
+  }
+
   /** Returns whether a timeline is in an instance's history, which overrules all saved states. */
   public boolean isKnown(String timeline) {
     return histories()

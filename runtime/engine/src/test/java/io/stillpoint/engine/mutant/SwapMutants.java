@@ -108,10 +108,7 @@ final class SwapMutants {
                 "treats a new target as complete",
                 TEST + "rejectsRecoveryFromIncompleteCopy",
                 "RT-5/incomplete-recovered")
-            .edit(
-                "table/recovery/RecoveryAdmin.java",
-                "if (!copy.isComplete()) { throw",
-                "if (copy == null) { throw"),
+            .edit("table/recovery/TableCopies.java", ".filter(LocatedTable::isComplete)", ""),
         Mutant.ofEngine(
                 "promotes a restored incomplete copy",
                 RECOVERY + "doesNotPromoteTargetRestoredAtCommitPoint",
@@ -144,10 +141,7 @@ final class SwapMutants {
                 "discards writes without consent",
                 RECOVERY + "fallsBackToOldCopyOnlyWithConsent",
                 "RT-5/last-copy")
-            .edit(
-                "table/recovery/RecoveryAdmin.java",
-                "!discardWrites && !table.isLossless(copy)",
-                "copy == null"),
+            .edit("table/recovery/TableRemedies.java", "!table.isLossless(copy)", "copy == null"),
         Mutant.ofEngine(
                 "resumes as if the target were empty",
                 RESUME + "removesIndexEntriesOfItemsChangedBeforeResume",

@@ -320,7 +320,7 @@ public final class TableAdmin implements Tables {
         table
             .serving()
             .map(serving -> "Stale copy; '" + serving.instance() + "' serves the table.")
-            .orElse("Not in the name registry; table:recover can adopt it.");
+            .orElse("Not in the name registry; recover can adopt it.");
     return table.isProtected(copy)
         ? new OrphanSummary(
             copy.instance(),

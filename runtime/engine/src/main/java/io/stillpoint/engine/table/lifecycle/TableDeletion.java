@@ -329,7 +329,7 @@ final class TableDeletion {
 
   /**
    * Returns whether a table awaits its last archiving, but has lost its registration in a restore
-   * of the metadata store. No archiver reaches it, so it is left to {@code table:recover}.
+   * of the metadata store. No archiver reaches it, so it is left to {@code recover}.
    */
   private boolean cannotBeArchived(TableIntent intent, Deadline deadline) {
     TableDefinition definition = intent.definition();

@@ -91,7 +91,7 @@ public final class RestoreMonitor implements AutoCloseable {
       if (newerCopy) {
         registry.move(row, row.instance(), table.highestCutoverNumber(), defaultDeadline());
         LOG.warn(
-            "Table '{}' has a newer copy than the one on '{}'. Run table:recover.",
+            "Table '{}' has a newer copy than the one on '{}'. Run recover.",
             row.name(),
             row.instance());
       } else if (wasOnlyInMemory(table)) {

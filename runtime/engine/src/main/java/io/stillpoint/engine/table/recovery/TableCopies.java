@@ -1,14 +1,17 @@
 package io.stillpoint.engine.table.recovery;
 
+import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.format.table.TableSwap.Role;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,27 @@ public record TableCopies(
 
   public String name() {
     return registration != null ? registration.name() : copies.get(0).stored().name();
+  }
+
+  TableId id() {
+    return registration != null ? registration.table() : copies.get(0).stored().id();
+  }
+
+  /** Begins with the copy that took over last, because an operator tries the first remedy. */
+  List<LocatedTable> completeCopies() {
+    return copies.stream()
+        .filter(LocatedTable::isComplete)
+        .sorted(Comparator.comparingLong(LocatedTable::cutoverNumber).reversed())
+        .toList();
+  }
+
+  /** Returns the instances that may hold further copies, including one that is not installed. */
+  Set<String> unchecked() {
+    Set<String> instances = new TreeSet<>(unreachable);
+    if (diagnose() == Diagnosis.UNKNOWN) {
+      instances.add(expectedInstance());
+    }
+    return instances;
   }
 
   public Optional<LocatedTable> on(String instance) {
@@ -106,7 +130,7 @@ public record TableCopies(
   }
 
   /** Returns the registered instance or, if its copy has cut over, the instance it moved to. */
-  private String expectedInstance() {
+  String expectedInstance() {
     return on(requireRegistration().instance())
         .filter(copy -> copy.hasRole(Role.MOVED))
         .map(copy -> copy.requireSwap().peer())

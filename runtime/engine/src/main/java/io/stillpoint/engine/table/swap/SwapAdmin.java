@@ -219,11 +219,8 @@ public final class SwapAdmin implements Swaps {
   private List<SwapSummary> request(String account, List<String> tables, State next) {
     List<SwapRecord> open = context.records().listOpen();
     List<SwapRecord> records =
-        tables.stream()
-            .map(table -> requireRecord(open, account, table))
-            .distinct()
-            .map(this::includingRecovery)
-            .toList();
+        tables.stream().map(table -> requireRecord(open, account, table)).distinct().toList();
+
     records.forEach(record -> validate(record, next));
     if (next == State.MOVING) {
       SwapPlanner.requireNone(checkMoveBack(records));
@@ -256,19 +253,6 @@ public final class SwapAdmin implements Swaps {
     return List.copyOf(violations);
   }
 
-  /** Counts a recovery that returned every table to its old copy as a completed move back. */
-  private SwapRecord includingRecovery(SwapRecord record) {
-    Predicate<Member> returned =
-        member ->
-            context
-                .registration(record, member)
-                .filter(row -> row.instance().equals(member.target()))
-                .isPresent();
-    return record.state() == State.CUT_OVER && record.members().stream().allMatch(returned)
-        ? record.withState(State.MOVING, Optional.empty(), context.now()).settled(context.now())
-        : record;
-  }
-
   private void validate(SwapRecord record, State next) {
     State state = record.state();
     String advice = null;
@@ -292,7 +276,7 @@ public final class SwapAdmin implements Swaps {
               + advice);
     }
     if (next != State.ABORTING) {
-      // These calls throw if the job could only wait for an instance or for table:recover.
+      // These calls throw if the job could only wait for an instance or for recover.
       for (Member member : record.members()) {
         context
             .registration(record, member)

@@ -141,8 +141,7 @@ final class SwapPlanner {
     }
     LocatedTable source = Objects.requireNonNull(sources.get(member));
     if (source.swap() != null) {
-      return List.of(
-          "Table '" + member.name() + "' is marked with an unknown swap. Run table:recover.");
+      return List.of("Table '" + member.name() + "' is marked with an unknown swap. Run recover.");
     }
     return preconditions.checkMove(record, member, source, allowVolatile, List.of());
   }

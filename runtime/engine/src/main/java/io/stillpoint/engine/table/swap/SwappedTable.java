@@ -77,9 +77,7 @@ final class SwappedTable {
     registration = context.registration(record, member).orElse(null);
     String instance = registration == null ? member.source() : registration.instance();
     goal = SwapTransitions.goal(record, member, instance);
-    // After table:recover, the old copy of a deleted table can be on either instance.
-    targetInstance =
-        registration == null && hasDisposableCopy(instance) ? instance : member.peerOf(instance);
+    targetInstance = member.peerOf(instance);
     source = registration == null ? null : describe(instance);
     try {
       target = describe(targetInstance);
@@ -163,16 +161,6 @@ final class SwappedTable {
     return isInSwap(copy, record)
         && !copy.isActive()
         && (!copy.isComplete() || record.state() == State.FINISHING);
-  }
-
-  private boolean hasDisposableCopy(String instance) {
-    try {
-      LocatedTable copy = describe(instance);
-      return copy != null && copy.isLive() && isDisposable(copy);
-    } catch (StorageException | ServiceException e) {
-      // The instance may be gone for good. If it returns, table:recover lists its copy.
-      return false;
-    }
   }
 
   /** Classifies a target that the source supersedes, by whether a move can continue with it. */

@@ -118,7 +118,7 @@ final class TableMover {
               Optional.of(
                   "The copies of '"
                       + table.member.name()
-                      + "' disagree with the name registry. Run table:recover.");
+                      + "' disagree with the name registry. Run recover.");
       case ABORT ->
           table.abort("Table '" + table.member.name() + "' was removed or is in another swap.");
       case COMPLETE -> table.enter(SwapPhase.DONE);

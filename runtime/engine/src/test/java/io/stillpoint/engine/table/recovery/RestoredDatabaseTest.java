@@ -9,10 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Disagreement;
 import io.stillpoint.engine.admin.OrphanSummary;
-import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.NeedsRecoveryException;
@@ -23,6 +20,7 @@ import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.dynamodb.table.TableAdmin;
 import io.stillpoint.engine.table.lifecycle.TableLifecycle;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.TableSwap;
 import io.stillpoint.protocol.error.ErrorType;
@@ -98,15 +96,11 @@ class RestoredDatabaseTest {
       ServiceException taken = assertThrows(ServiceException.class, () -> engine.create(CREATE));
       assertEquals(ErrorType.RESOURCE_IN_USE, taken.type(), "the database may yet be restored");
       assertThrows(NeedsRecoveryException.class, () -> engine.delete("FarAway"));
+      assertEquals(
+          List.of("table/FarAway=forget DISCARDS_WRITES"), Remedies.offered(recovery(engine)));
       assertThrows(
-          AdminException.class,
-          () -> recovery(engine).forget(TestEngine.ACCOUNT, "FarAway", false, false));
-      recovery(engine).forget(TestEngine.ACCOUNT, "FarAway", true, true);
-      assertThrows(
-          NeedsRecoveryException.class,
-          () -> engine.describe("FarAway"),
-          "a dry run changes nothing");
-      recovery(engine).forget(TestEngine.ACCOUNT, "FarAway", true, false);
+          NeedsRecoveryException.class, () -> engine.describe("FarAway"), "a plan changes nothing");
+      Remedies.apply(recovery(engine), "table/FarAway", "forget");
       engine.create(CREATE);
       engine.awaitStatus("FarAway", "ACTIVE");
     }
@@ -226,25 +220,27 @@ class RestoredDatabaseTest {
       assertTrue(
           orphan.problem().orElse("").startsWith("FarAway/" + table), orphan.problem().orElse(""));
       assertEquals(List.of(), tables.reclaim("far", List.of("FarAway/" + table)));
-      Disagreement found = recovery(engine).disagreements().get(0);
-      assertEquals("", found.safeInstance(), "the table may have been deleted on purpose");
-      assertEquals(List.of("table:recover FarAway --use far"), found.remedies());
-      recovery(engine).use(TestEngine.ACCOUNT, "FarAway", "far", false, false);
+      assertEquals(
+          List.of("table/FarAway=use-far CHOICE"),
+          Remedies.offered(recovery(engine)),
+          "the table may have been deleted on purpose");
+      Remedies.apply(recovery(engine), "table/FarAway", "use-far");
       assertEquals(table, engine.open("FarAway").id());
-      assertEquals(List.of(), recovery(engine).disagreements());
+      assertEquals(List.of(), recovery(engine).findings());
     }
   }
 
-  private static Recovery recovery(TestEngine engine) {
-    return new RecoveryAdmin(
+  private static TableFindings recovery(TestEngine engine) {
+    return new TableFindings(
         engine.backends,
-        engine.deployment.metadata,
         engine.deployment.servers,
-        engine.deployment.timelines,
-        engine.registry,
-        engine.deployment.placementRules,
         engine.deployment.inventory,
-        engine.tables);
+        new TableRemedies(
+            engine.backends,
+            engine.deployment.metadata,
+            engine.deployment.registry,
+            engine.deployment.placementRules,
+            engine.tables));
   }
 
   /** Returns false while the old table is still being dropped. */

@@ -161,7 +161,7 @@ class GenericHomeTest {
                 Duration.ofHours(1),
                 "new",
                 data)) {
-      next.awaitServing().recovery.use(SwapServer.ACCOUNT, "Music", HOME, false, false);
+      next.awaitServing().recover("Music", "use-" + HOME);
 
       assertEquals(item, next.get("Music", 1));
     }

@@ -288,8 +288,7 @@ class PostgresSwapTest {
         "another",
         instances.get("shared").storage().join("another", defaultDeadline()),
         "the new database has joined the cluster");
-    server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
-    server.finish("Music");
+    server.recover("Music", "use-left");
     server.swap("Music", "shared");
     server.awaitState("Music", "CUT_OVER");
     server.assertCopiesEqual("Music", "shared", "left");

@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.RecoveryPlan;
+import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.catalog.TableIntents;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.engine.table.recovery.TableCopies;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.format.table.IndexStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests particular restores around a swap, and the safeguards of {@code table:recover}. */
+/** Tests particular restores around a swap, and the safeguards of {@code recover}. */
 @Tag("RT-5")
 @Tag("ci")
 class RecoveryTest {
@@ -92,33 +94,32 @@ class RecoveryTest {
     assertTrue(cluster.second.get(TABLE, 0).contains("after"), "[RT-5/split-brain]");
     cluster.second.put(TABLE, 1, "second");
     assertTrue(server.get(TABLE, 1).contains("second"), "[RT-5/split-brain]");
-    assertTrue(server.recovery.disagreements().get(0).problem().contains("stale copy"));
+    assertTrue(server.recovery.findings().get(0).problem().contains("stale copy"));
     assertEquals("left", server.tables.orphans().get(0).instance());
   }
 
   @Test
   void fallsBackToOldCopyOnlyWithConsent() {
     cutOver();
-    assertRejected(
-        "nothing is lost", () -> server.recovery.use(ACCOUNT, TABLE, "left", true, false));
+    assertEquals(List.of(), server.recovery.findings());
     server.put(TABLE, 0, "after");
     server.loseTable("right", TABLE);
     assertTrue(server.status(TABLE).problem().orElse("").contains("needs recovery"));
     assertTrue(server.status(TABLE).needsRecovery());
     assertRejected("needs recovery", () -> server.swaps.back(ACCOUNT, List.of(TABLE)));
     assertRejected("needs recovery", () -> server.swaps.finish(ACCOUNT, List.of(TABLE)));
-    assertRejected(
-        "a complete copy exists", () -> server.recovery.forget(ACCOUNT, TABLE, true, false));
-    assertRejected(
-        "--discard-writes", () -> server.recovery.use(ACCOUNT, TABLE, "left", false, false));
+    assertEquals(
+        List.of("table/Music=use-left DISCARDS_WRITES"),
+        Remedies.offered(server.recovery),
+        "[RT-5/last-copy]");
     assertEquals(503, server.client.send("DeleteTable", "{'TableName':'Music'}").status());
     assertEquals(List.of(), server.tables.orphans());
-    server.recovery.use(ACCOUNT, TABLE, "left", true, true);
+    Remedies.applyRoutine(server.recovery);
     assertFailsClosed();
 
-    server.recovery.use(ACCOUNT, TABLE, "left", true, false);
+    server.recover(TABLE, "use-left");
     assertTrue(cluster.second.get(TABLE, 0).contains("before"));
-    back();
+    cutOver();
     assertEquals("right", server.servedBy(TABLE));
   }
 
@@ -131,7 +132,7 @@ class RecoveryTest {
     cluster.backUp("local");
     awaitNoIntent();
     cluster.restore("left");
-    server.recovery.use(ACCOUNT, TABLE, "left", false, false);
+    server.recover(TABLE, "use-left");
     server.put(TABLE, 0, "after");
     cluster.restore("local");
     awaitNoIntent();
@@ -155,18 +156,13 @@ class RecoveryTest {
     cutOver();
     cluster.restore("left");
     cluster.restore("local");
-    Disagreement found =
-        await(
-            "the disagreement is found",
-            () -> server.recovery.disagreements().stream().findFirst().orElse(null));
+    await("the disagreement is found", () -> !server.recovery.findings().isEmpty());
     assertEquals(
-        List.of(
-            "table:recover Music --use right --discard-writes",
-            "table:recover Music --use left --discard-writes"),
-        found.remedies());
+        List.of("table/Music=use-right DISCARDS_WRITES", "table/Music=use-left DISCARDS_WRITES"),
+        Remedies.offered(server.recovery));
   }
 
-  /** Otherwise table:recover would report agreement while the server reacts to a restore. */
+  /** Otherwise recover would report agreement while the server reacts to a restore. */
   @Test
   void findsDisagreementThatChangesBetweenReads() {
     server.loseTable("left", TABLE);
@@ -197,11 +193,13 @@ class RecoveryTest {
   }
 
   @Test
-  void doesNotSuggestForgettingTableWhileOldCopyIsUnreachable() {
+  void advisesWaitingWhileOldCopyIsUnreachable() {
     cutOver();
     server.loseTable("right", TABLE);
     server.disconnect("left");
-    assertEquals(List.of("instance:diag left"), server.recovery.disagreements().get(0).remedies());
+    assertEquals(List.of("table/Music=abandon DISCARDS_WRITES"), Remedies.offered(server.recovery));
+    assertTrue(
+        server.recovery.findings().get(0).remedies().get(0).effect().contains("Wait for 'left'"));
   }
 
   @Test
@@ -209,8 +207,8 @@ class RecoveryTest {
     cutOver();
     runOnceAt(Map.of(SwapStep.RELEASED, () -> server.loseTable("right", TABLE)));
     server.swaps.finish(ACCOUNT, List.of(TABLE));
-    server.awaitProblem(TABLE, "table:recover");
-    server.recovery.use(ACCOUNT, TABLE, "left", true, false);
+    server.awaitProblem(TABLE, "Run recover");
+    server.recover(TABLE, "use-left");
     server.awaitState(TABLE, "ENDED");
     assertTrue(server.get(TABLE, 0).contains("before"));
   }
@@ -223,7 +221,7 @@ class RecoveryTest {
     back();
     cluster.restore("left");
     assertFailsClosed();
-    server.recovery.use(ACCOUNT, TABLE, "right", true, false);
+    server.recover(TABLE, "use-right");
     assertEquals("right", server.servedBy(TABLE));
     assertTrue(server.get(TABLE, 0).contains("after"));
   }
@@ -241,7 +239,7 @@ class RecoveryTest {
         "the table needs recovery",
         () -> server.tables.list().get(0).status() == TableSummary.Status.NEEDS_RECOVERY);
     assertEquals(List.of(), server.tables.orphans());
-    server.recovery.use(ACCOUNT, TABLE, "right", true, false);
+    server.recover(TABLE, "use-right");
     assertTrue(cluster.second.get(TABLE, 0).contains("after"));
   }
 
@@ -258,7 +256,7 @@ class RecoveryTest {
         "the swap is idle",
         () ->
             server.status(TABLE).isSettled()
-                || server.status(TABLE).problem().orElse("").contains("table:recover"));
+                || server.status(TABLE).problem().orElse("").contains("Run recover"));
     assertFailsClosed();
   }
 
@@ -302,7 +300,7 @@ class RecoveryTest {
     TableData old = server.context.data(server.copyOn("left", TABLE));
     old.deleteUnchanged(SwapServer.INDEX, old.page(SwapServer.INDEX, null, 5).entries());
     server.loseTable("right", TABLE);
-    server.recovery.use(ACCOUNT, TABLE, "left", true, false);
+    server.recover(TABLE, "use-left");
     server.control.transitions().watch("left", server.stored("left", TABLE));
     await(
         "the index is ACTIVE",
@@ -310,5 +308,42 @@ class RecoveryTest {
             server.copyOn("left", TABLE).definition().indexes().get(0).status()
                 == IndexStatus.ACTIVE);
     assertEquals(SwapServer.ITEMS, server.dump("left", TABLE, SwapServer.INDEX).size());
+  }
+
+  @Test
+  @Tag("OPS-21")
+  void usesOldCopyIfServingInstanceIsGoneForGood() {
+    cutOver();
+    server.disconnect("right");
+    assertEquals(
+        List.of("table/Music=use-left DISCARDS_WRITES"), Remedies.offered(server.recovery));
+    server.recover(TABLE, "use-left");
+    assertTrue(server.get(TABLE, 0).contains("before"));
+  }
+
+  @Test
+  @Tag("OPS-21")
+  void doesNotForgetTableThatHasReturnedSinceThePlan() {
+    cluster.backUp("left");
+    server.loseTable("left", TABLE);
+    RecoveryPlan.Step forget = Remedies.step(server.recovery, "table/Music", "forget");
+    cluster.restore("left");
+    assertRejected("has changed", forget::apply);
+    assertTrue(server.get(TABLE, 0).contains("before"));
+  }
+
+  @Test
+  @Tag("OPS-21")
+  void endsSwapAndKeepsOtherCopyUntilItsDeletionIsChosen() {
+    cluster.backUp("left");
+    cutOver();
+    back();
+    cluster.restore("left");
+    server.recover(TABLE, "use-right");
+    assertEquals(SwapSummary.State.ENDED, server.status(TABLE).state());
+    assertEquals(
+        List.of("table/Music=delete-left DISCARDS_WRITES"), Remedies.offered(server.recovery));
+    server.recover(TABLE, "delete-left");
+    assertEquals(List.of(), server.recovery.findings());
   }
 }

@@ -5,11 +5,13 @@ import static io.stillpoint.engine.table.swap.RestorableCluster.TABLE;
 import static io.stillpoint.engine.table.swap.SwapServer.ACCOUNT;
 import static io.stillpoint.engine.testing.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.Spaces;
-import io.stillpoint.engine.admin.Disagreement;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.TableSummary;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -114,19 +117,18 @@ class RestoreMatrixTest {
       }
 
       if (test.losesTable()) {
-        String problem = server.recovery.disagreements().get(0).problem();
+        String problem = server.recovery.findings().get(0).problem();
         assertTrue(problem.contains("No complete copy"), problem);
         return;
       }
-      await(
-          () -> "all is recovered: " + server.recovery.disagreements(), () -> applyRemedy(server));
+      await(() -> "all is recovered: " + server.recovery.findings(), () -> applyRemedy(server));
       assertTrue(acceptsWrites(cluster, "recovered"));
       if (!server.swaps.list().isEmpty()
           && server.awaitSettled(TABLE).state() == SwapSummary.State.CUT_OVER) {
         server.finish(TABLE);
       }
       assertComplete(cluster.second, test, writes);
-      assertEquals(List.of(), server.recovery.disagreements());
+      assertEquals(List.of(), server.recovery.findings());
     }
   }
 
@@ -174,8 +176,7 @@ class RestoreMatrixTest {
         () ->
             server.swaps.list().stream()
                 .allMatch(
-                    swap ->
-                        swap.isSettled() || swap.problem().orElse("").contains("table:recover")));
+                    swap -> swap.isSettled() || swap.problem().orElse("").contains("Run recover")));
   }
 
   /** Asserts that both servers either fail closed or write to the same copy, and returns which. */
@@ -217,17 +218,15 @@ class RestoreMatrixTest {
    * left.
    */
   private static boolean applyRemedy(SwapServer server) {
-    List<Disagreement> found = server.recovery.disagreements();
-    for (Disagreement one : found) {
-      String[] words = Collections.max(one.remedies()).split(" ", -1);
-      if (!one.safeInstance().isEmpty()) {
-        server.recovery.use(ACCOUNT, TABLE, one.safeInstance(), false, false);
-      } else if (words[0].equals("table:reclaim")) {
-        server.tables.reclaim(words[1], List.of(words[2]));
-      } else {
-        assertEquals("--use", words[2], one::toString);
-        server.recovery.use(ACCOUNT, TABLE, words[3], true, false);
-      }
+    List<Finding> found = server.recovery.findings();
+    for (Finding one : found) {
+      Remedy best =
+          Collections.min(
+              one.remedies(),
+              Comparator.comparing(Remedy::consent)
+                  .thenComparing(Remedy::name, Comparator.reverseOrder()));
+      assertNotEquals("forget", best.name(), one::toString);
+      server.recover(TABLE, best.name());
     }
     return found.isEmpty();
   }

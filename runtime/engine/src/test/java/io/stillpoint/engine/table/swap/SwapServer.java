@@ -16,7 +16,6 @@ import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.EngineService;
-import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.SwapSummary;
 import io.stillpoint.engine.admin.Tables;
 import io.stillpoint.engine.backend.BackendDirectory;
@@ -34,7 +33,9 @@ import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.table.lifecycle.StepListeners;
-import io.stillpoint.engine.table.recovery.RecoveryAdmin;
+import io.stillpoint.engine.table.recovery.TableFindings;
+import io.stillpoint.engine.table.recovery.TableRemedies;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.support.concurrent.Stages;
@@ -61,7 +62,7 @@ final class SwapServer implements AutoCloseable {
   final BackendDirectory backends = new BackendDirectory(false, clock);
   final SwapAdmin swaps;
   final Client client;
-  final Recovery recovery;
+  final TableFindings recovery;
   final Tables tables;
 
   final SwapContext context;
@@ -153,15 +154,16 @@ final class SwapServer implements AutoCloseable {
             settings);
     client = new Client(engine);
     recovery =
-        new RecoveryAdmin(
+        new TableFindings(
             backends,
-            deployment.metadata,
             deployment.servers,
-            deployment.timelines,
-            registry,
-            deployment.placementRules,
             deployment.inventory,
-            directory);
+            new TableRemedies(
+                backends,
+                deployment.metadata,
+                deployment.registry,
+                deployment.placementRules,
+                directory));
     instances.forEach(
         (name, backend) -> {
           if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
@@ -379,6 +381,11 @@ final class SwapServer implements AutoCloseable {
   SwapSummary awaitSettled(String table) {
     await(() -> "the swap has settled: " + status(table), () -> status(table).isSettled());
     return status(table);
+  }
+
+  /** Applies a remedy that {@code recover} offers for a table. */
+  void recover(String table, String remedy) {
+    Remedies.apply(recovery, "table/" + table, remedy);
   }
 
   void finish(String table) {

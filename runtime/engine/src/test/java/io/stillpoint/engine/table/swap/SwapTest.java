@@ -746,40 +746,45 @@ class SwapTest {
     crashDuringSwapBack();
     server.loseTable("right", "Music");
     server = open();
-    server.awaitProblem("Music", "table:recover");
+    server.awaitProblem("Music", "Run recover");
     AdminException error =
         assertThrows(
             AdminException.class,
-            () -> server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false),
+            () -> server.recover("Music", "use-left"),
             "[RT-5/incomplete-recovered]");
     assertTrue(error.getMessage().contains("incomplete copy"), error::getMessage);
-    server.recovery.forget(SwapServer.ACCOUNT, "Music", true, false);
-    server.awaitSettled("Music");
-    server.finish("Music");
+    server.recover("Music", "forget");
+    server.recover("Music", "delete-left");
+    await("the copy is deleted", () -> server.stored("left", "Music") == null);
     server.create("Music");
   }
 
   @Test
-  void doesNotTakeSwapOfDeletedTableForThatOfNamesake() {
+  void endsSwapOfGroupWhenItsLastTableIsRecovered() {
+    List<String> group = List.of("Music", "Songs");
+    group.forEach(server::create);
+    server.swaps.begin(SwapServer.ACCOUNT, group, "right", true);
+    server.awaitState("Music", "CUT_OVER");
+    group.forEach(table -> server.loseTable("right", table));
+    server.recover("Music", "use-left");
+    assertEquals(SwapSummary.State.CUT_OVER, server.status("Songs").state());
+    server.recover("Songs", "use-left");
+    assertEquals(SwapSummary.State.ENDED, server.status("Songs").state());
+  }
+
+  @Test
+  void swapsNamesakeOfRecoveredAndDeletedTable() {
     server.createWithItems("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
     server.loseTable("right", "Music");
-    server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
+    server.recover("Music", "use-left");
     server.client.ok("DeleteTable", "{'TableName':'Music'}");
     await(
         "DeleteTable has completed",
         () -> server.client.ok("ListTables", "{}").equals("{'TableNames':[]}"));
     server.create("Music");
 
-    AdminException back =
-        assertThrows(
-            AdminException.class, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
-    AdminException begin = assertThrows(AdminException.class, () -> swap("Music"));
-
-    assertTrue(back.getMessage().contains("has been deleted"), back::getMessage);
-    assertTrue(begin.getMessage().contains("an earlier table"), begin::getMessage);
-    server.finish("Music");
     swap("Music");
     server.awaitState("Music", "CUT_OVER");
   }
@@ -800,9 +805,9 @@ class SwapTest {
     crashAt(SwapStep.CAUGHT_UP, () -> server.swaps.back(SwapServer.ACCOUNT, List.of("Music")));
     server.loseTable("right", "Music");
     server = open();
-    server.awaitProblem("Music", "table:recover");
+    server.awaitProblem("Music", "Run recover");
 
-    server.recovery.use(SwapServer.ACCOUNT, "Music", "left", true, false);
+    server.recover("Music", "use-left");
 
     server.awaitSettled("Music");
     await(

@@ -1,0 +1,136 @@
+package io.stillpoint.engine.table.recovery;
+
+import static io.stillpoint.engine.job.transfer.TableData.defaultDeadline;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.NameRegistry;
+import io.stillpoint.engine.catalog.PlacementRules;
+import io.stillpoint.engine.catalog.SwapRecords;
+import io.stillpoint.engine.catalog.TableDirectory;
+import io.stillpoint.engine.catalog.TableLocator;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.table.recovery.TableCopies.Diagnosis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Offers the remedies for one table's copies, and carries them out. Thread-safe. */
+@Component(service = TableRemedies.class)
+public final class TableRemedies {
+  private final NameRegistry registry;
+  private final PlacementRules placementRules;
+  private final TableLocator locator;
+  private final CopyActivation activation;
+  private final SwapEnding swaps;
+
+  @Activate
+  public TableRemedies(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference NameRegistry registry,
+      @Reference PlacementRules placementRules,
+      @Reference TableDirectory tables) {
+    this.registry = registry;
+    this.placementRules = placementRules;
+    locator = tables.locator();
+    activation = new CopyActivation(backends, registry, tables);
+    swaps = new SwapEnding(new SwapRecords(metadata), registry, locator, backends.clock());
+  }
+
+  /** Returns the remedies for a table that is not consistent, those that keep most data first. */
+  List<Remedy> offer(TableCopies table) {
+    List<Remedy> remedies = new ArrayList<>();
+    if (table.diagnose() != Diagnosis.STALE_COPY && !isNameTaken(table)) {
+      table.completeCopies().forEach(copy -> remedies.add(use(table, copy)));
+    }
+    table.orphans().stream()
+        .filter(copy -> !table.isProtected(copy))
+        .forEach(copy -> remedies.add(delete(copy)));
+    if (table.registration() != null && table.completeCopies().isEmpty()) {
+      remedies.add(forget(table));
+    }
+    return remedies;
+  }
+
+  /** Returns whether a table is unregistered, and another one has its name. */
+  boolean isNameTaken(TableCopies table) {
+    return table.registration() == null
+        && registry.find(table.account(), table.name(), defaultDeadline()).isPresent();
+  }
+
+  private Remedy use(TableCopies table, LocatedTable copy) {
+    String effect =
+        "Serves the table from '%s', which has %s. Deletes no copy."
+            .formatted(copy.instance(), CopyDescriptions.describe(copy));
+    return new Remedy(
+        "use-" + copy.instance(),
+        effect + caveats(table),
+        consentToUse(table, copy),
+        () -> {
+          prepare(table, copy.instance());
+          activation.activate(table, copy);
+        });
+  }
+
+  private static Consent consentToUse(TableCopies table, LocatedTable copy) {
+    if (!table.isLossless(copy)) {
+      return Consent.DISCARDS_WRITES;
+    }
+    // An unregistered table may have been deleted on purpose.
+    return table.registration() != null && table.unchecked().isEmpty()
+        ? Consent.ROUTINE
+        : Consent.CHOICE;
+  }
+
+  private Remedy delete(LocatedTable copy) {
+    return new Remedy(
+        "delete-" + copy.instance(),
+        "Deletes %s from '%s'.".formatted(TableCopies.label(copy), copy.instance()),
+        copy.isComplete() ? Consent.DISCARDS_WRITES : Consent.CHOICE,
+        () -> locator.delete(copy, defaultDeadline()));
+  }
+
+  /**
+   * Has another name while a copy may still exist, so that no script forgets a table in an outage.
+   */
+  private Remedy forget(TableCopies table) {
+    TableRegistration row = table.requireRegistration();
+    return new Remedy(
+        table.unchecked().isEmpty() ? "forget" : "abandon",
+        "Gives up the table with the ID %s, and frees its name.".formatted(table.id())
+            + caveats(table),
+        Consent.DISCARDS_WRITES,
+        () -> {
+          prepare(table, row.instance());
+          registry.remove(row, defaultDeadline());
+        });
+  }
+
+  private static String caveats(TableCopies table) {
+    StringBuilder text = new StringBuilder();
+    if (table.swap() != null) {
+      text.append(" Ends its swap, unless the swap continues for other tables of a group.");
+    }
+    for (String instance : table.unchecked()) {
+      text.append(" Wait for '%s' instead, unless it is gone for good.".formatted(instance));
+    }
+    return text.toString();
+  }
+
+  /** Ends the swap first, so that the table is still a finding if the remedy is interrupted. */
+  private void prepare(TableCopies table, String instance) {
+    Optional<String> problem = placementRules.privateInstanceProblem(instance, defaultDeadline());
+    if (problem.isPresent()) {
+      throw new AdminException(problem.get() + " Stop the other servers first.");
+    }
+    swaps.endSwapOf(table.id());
+  }
+}

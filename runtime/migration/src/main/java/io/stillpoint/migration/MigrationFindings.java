@@ -1,0 +1,90 @@
+package io.stillpoint.migration;
+
+import io.stillpoint.api.storage.TableId;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Area;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.FindingSource;
+import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.feature.FeatureHost;
+import io.stillpoint.engine.request.Caller;
+import io.stillpoint.migration.admin.Migrations;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Names the tables that a rollback has left in the middle of a migration. If the migration had
+ * finished since, the application now finds its table read-only.
+ */
+@Component(service = FindingSource.class)
+public final class MigrationFindings implements FindingSource {
+  private final FeatureHost host;
+  private final Predicate<String> rolledBack;
+  private final Migrations migrations;
+
+  @Activate
+  public MigrationFindings(
+      @Reference FeatureHost host,
+      @Reference KnownTimelines timelines,
+      @Reference Migrations migrations) {
+    this(host, timelines::awaitsAcknowledgment, migrations);
+  }
+
+  MigrationFindings(FeatureHost host, Predicate<String> rolledBack, Migrations migrations) {
+    this.host = host;
+    this.rolledBack = rolledBack;
+    this.migrations = migrations;
+  }
+
+  @Override
+  public Area area() {
+    return Area.TABLES;
+  }
+
+  /**
+   * Reads the tables and not the jobs, because a finished migration has no job just after a
+   * restore.
+   */
+  @Override
+  public List<Finding> findings() {
+    Map<String, Map<TableId, LocatedTable>> catalogs = new HashMap<>();
+    List<Finding> findings = new ArrayList<>();
+    for (TableRegistration table : host.registrations()) {
+      if (rolledBack.test(table.instance())) {
+        LocatedTable copy =
+            catalogs.computeIfAbsent(table.instance(), host::catalog).get(table.table());
+        if (copy != null && copy.definition().isMigrating()) {
+          findings.add(describe(table));
+        }
+      }
+    }
+    return findings;
+  }
+
+  private Finding describe(TableRegistration table) {
+    String account = table.account().equals(Caller.DEFAULT_ACCOUNT) ? "" : table.account() + "/";
+    return new Finding(
+        "migration/" + account + table.name(),
+        "The table was rolled back to a time during its migration. It is read-only, even if the migration had finished since.",
+        List.of(
+            new Remedy(
+                "keep",
+                "Leaves the migration open; see migration:status.",
+                Consent.ROUTINE,
+                () -> {}),
+            new Remedy(
+                "finish",
+                "Makes the table writable at once, without the changes that it has not received from its source.",
+                Consent.DISCARDS_WRITES,
+                () -> migrations.forceFinish(table.account(), table.name()))));
+  }
+}
