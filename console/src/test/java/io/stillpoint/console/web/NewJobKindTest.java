@@ -21,6 +21,7 @@ import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeName;
 import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.job.JobAdmin;
 import io.stillpoint.engine.job.JobDescription;
@@ -79,8 +80,12 @@ class NewJobKindTest {
     volatile JobState state = State.COUNTING;
 
     @Override
-    public String queue() {
-      return "counting";
+    public MetadataCollection queue() {
+      return new MetadataCollection(
+          MetadataCollection.Kind.QUEUE,
+          "counting",
+          MetadataCollection.Behavior.DERIVED,
+          "It counts again.");
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.feature.FeatureHost;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
  * and {@link #sync} rebuilds the index from it (BKP-5). Methods block. Thread-safe.
  */
 public final class BackupCatalog {
-  private static final String COLLECTION = "backup";
+  private static final MetadataCollection COLLECTION = MetadataCollection.BACKUPS;
 
   /** The backup states of the DynamoDB API. */
   public enum State {

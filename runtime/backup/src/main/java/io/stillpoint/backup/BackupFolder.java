@@ -13,6 +13,7 @@ import io.stillpoint.backup.files.Manifest;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +41,7 @@ final class BackupFolder {
   }
 
   private String publicationName() {
-    return "backup/" + job.id();
+    return MetadataCollection.BACKUP_PUBLICATIONS.name() + "/" + job.id();
   }
 
   private Optional<Publication> findPublication() {

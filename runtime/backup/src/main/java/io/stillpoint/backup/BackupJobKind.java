@@ -11,6 +11,7 @@ import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.dynamodb.FeatureErrors;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
@@ -28,8 +29,8 @@ record BackupJobKind(BiFunction<BackupJob, JobHandler.Attempt, JobHandler> handl
   private static final int MAX_ATTEMPTS = 60;
 
   @Override
-  public String queue() {
-    return BackupQueue.NAME;
+  public MetadataCollection queue() {
+    return MetadataCollection.BACKUP_JOBS;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobReport;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
  * those of {@link JobStore} do. Thread-safe.
  */
 public final class BackupQueue {
-  static final String NAME = "backup";
+  static final String NAME = MetadataCollection.BACKUP_JOBS.name();
 
   private final JobStore store;
 

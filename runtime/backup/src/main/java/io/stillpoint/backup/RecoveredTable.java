@@ -1,5 +1,6 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.IndexDefinition;
 import io.stillpoint.format.table.StreamDefinition;
@@ -12,7 +13,7 @@ import java.util.List;
 /** Defines what disaster recovery adds to a table that a DynamoDB restore would create. */
 public final class RecoveredTable {
   /** The metadata store's collection with the IDs of the lost tables that have been recovered. */
-  static final String COLLECTION = "recovered";
+  static final MetadataCollection COLLECTION = MetadataCollection.RECOVERED_TABLES;
 
   private RecoveredTable() {}
 

@@ -6,6 +6,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.verify.Verification;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.feature.FeatureHost;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
  * Methods block and fail as those of {@link FeatureHost} do. Thread-safe.
  */
 public record Verifications(FeatureHost host) {
-  private static final String COLLECTION = "verification";
+  private static final MetadataCollection COLLECTION = MetadataCollection.VERIFICATIONS;
 
   /** Returns the results of all tables, including those deleted since the last purge. */
   public List<Verification> list() {
@@ -42,7 +44,7 @@ public record Verifications(FeatureHost host) {
             row ->
                 metadata.call(
                     (store, deadline) ->
-                        store.keyValues().update(COLLECTION, key, row.revision(), value, deadline)),
+                        Rows.of(store).update(COLLECTION, key, row.revision(), value, deadline)),
             () -> metadata.add(COLLECTION, key, value));
   }
 

@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one job in the {@code migration} queue for each table that is being migrated. */
 final class MigrationJobs implements JobKind, AutoCloseable {
-  static final String QUEUE = "migration";
+  static final String QUEUE = MetadataCollection.MIGRATION_JOBS.name();
 
   /** Outlasts a step in which a call to the source times out. */
   static final Duration LEASE = Duration.ofSeconds(30);
@@ -149,8 +150,8 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   }
 
   @Override
-  public String queue() {
-    return QUEUE;
+  public MetadataCollection queue() {
+    return MetadataCollection.MIGRATION_JOBS;
   }
 
   @Override

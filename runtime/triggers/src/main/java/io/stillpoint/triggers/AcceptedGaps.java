@@ -4,13 +4,14 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 
 /**
  * The last place in each shard at which an operator has accepted a gap. Methods fail as {@link
  * Metadata} does.
  */
 record AcceptedGaps(Metadata metadata, String trigger) {
-  private static final String COLLECTION = "trigger-gap";
+  private static final MetadataCollection COLLECTION = MetadataCollection.TRIGGER_GAPS;
   private static final RecordCodec<Bookmark> CODEC =
       RecordCodec.json("accepted gap", ShardState.BOOKMARK);
 

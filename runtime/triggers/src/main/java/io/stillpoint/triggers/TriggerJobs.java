@@ -3,6 +3,7 @@ package io.stillpoint.triggers;
 import io.stillpoint.api.coordination.Job;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
@@ -33,8 +34,8 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
   private static final Duration EXPIRY_WARNING = StreamDefinition.RETENTION.dividedBy(2);
 
   @Override
-  public String queue() {
-    return Trigger.KIND;
+  public MetadataCollection queue() {
+    return MetadataCollection.TRIGGER_JOBS;
   }
 
   @Override

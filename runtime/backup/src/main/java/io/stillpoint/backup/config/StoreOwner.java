@@ -11,6 +11,8 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreOwner {
   /** The collection of the metadata store that has the deployment's ID and token. */
-  public static final String COLLECTION = "deployment";
+  public static final MetadataCollection COLLECTION = MetadataCollection.DEPLOYMENT;
 
   private static final String TOKEN = "token";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
@@ -115,8 +117,8 @@ public final class StoreOwner {
       metadata.call(
           (rows, deadline) ->
               row == null
-                  ? rows.keyValues().create(COLLECTION, TOKEN, next, deadline)
-                  : rows.keyValues().update(COLLECTION, TOKEN, row.revision(), next, deadline));
+                  ? Rows.of(rows).create(COLLECTION, TOKEN, next, deadline)
+                  : Rows.of(rows).update(COLLECTION, TOKEN, row.revision(), next, deadline));
       store.put(fileOf(deployment), next);
     } catch (StaleRevisionException e) {
       // Another server of this deployment has renewed it.

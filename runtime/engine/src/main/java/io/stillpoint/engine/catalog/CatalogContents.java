@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.deployment.InstanceContents;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.Rows;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
@@ -47,6 +48,6 @@ public final class CatalogContents implements InstanceContents {
 
   @Override
   public boolean hasTables(CoordinationStore store, Deadline deadline) {
-    return !store.keyValues().list(NameRegistry.COLLECTION, "", 1, deadline).isEmpty();
+    return !Rows.of(store).list(NameRegistry.COLLECTION, "", 1, deadline).isEmpty();
   }
 }

@@ -8,6 +8,8 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +29,7 @@ import org.osgi.service.component.annotations.Reference;
  */
 @Component(service = NameRegistry.class)
 public final class NameRegistry {
-  static final String COLLECTION = "table";
+  static final MetadataCollection COLLECTION = MetadataCollection.TABLES;
   private static final int PAGE_SIZE = 1_000;
 
   private final Metadata metadata;
@@ -46,7 +48,7 @@ public final class NameRegistry {
   public Optional<TableRegistration> find(String account, String name, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
       return lease
-          .call(store -> store.keyValues().get(COLLECTION, key(account, name), deadline))
+          .call(store -> Rows.of(store).get(COLLECTION, key(account, name), deadline))
           .map(NameRegistry::decode);
     }
   }
@@ -60,7 +62,7 @@ public final class NameRegistry {
   public List<TableRegistration> list(String account, String after, int limit, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
       return lease
-          .call(store -> store.keyValues().list(COLLECTION, key(account, after), limit, deadline))
+          .call(store -> Rows.of(store).list(COLLECTION, key(account, after), limit, deadline))
           .stream()
           .map(NameRegistry::decode)
           .filter(row -> row.account().equals(account))
@@ -97,7 +99,7 @@ public final class NameRegistry {
 
   private List<VersionedRow> listRows(String afterKey, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      return lease.call(store -> store.keyValues().list(COLLECTION, afterKey, PAGE_SIZE, deadline));
+      return lease.call(store -> Rows.of(store).list(COLLECTION, afterKey, PAGE_SIZE, deadline));
     }
   }
 
@@ -108,9 +110,7 @@ public final class NameRegistry {
    */
   public void add(TableRegistration row, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      lease
-          .service()
-          .keyValues()
+      Rows.of(lease.service())
           .create(COLLECTION, key(row.account(), row.name()), row.encode(), deadline);
     } catch (StaleRevisionException e) {
       boolean same =
@@ -133,9 +133,7 @@ public final class NameRegistry {
    */
   public void move(TableRegistration row, String instance, long cutoverNumber, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      lease
-          .service()
-          .keyValues()
+      Rows.of(lease.service())
           .update(
               COLLECTION,
               key(row.account(), row.name()),
@@ -167,9 +165,7 @@ public final class NameRegistry {
    */
   public void remove(TableRegistration row, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      lease
-          .service()
-          .keyValues()
+      Rows.of(lease.service())
           .delete(COLLECTION, key(row.account(), row.name()), row.revision(), deadline);
     } catch (StaleRevisionException e) {
       if (e.currentRevision() != 0) {

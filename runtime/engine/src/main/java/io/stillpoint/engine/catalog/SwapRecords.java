@@ -1,13 +1,14 @@
 package io.stillpoint.engine.catalog;
 
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.catalog.SwapRecord.State;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.function.BiFunction;
  * Thread-safe.
  */
 public final class SwapRecords {
-  private static final String COLLECTION = "swap";
+  private static final MetadataCollection COLLECTION = MetadataCollection.SWAPS;
   private static final int PAGE_SIZE = 1000;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -83,16 +84,14 @@ public final class SwapRecords {
 
   public void delete(SwapRecord record) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      lease
-          .service()
-          .keyValues()
+      Rows.of(lease.service())
           .delete(COLLECTION, record.key(), record.revision(), Deadline.after(TIMEOUT));
     }
   }
 
-  private <T> T call(BiFunction<VersionedKeyValueStore, Deadline, T> call) {
+  private <T> T call(BiFunction<Rows, Deadline, T> call) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      return call.apply(lease.service().keyValues(), Deadline.after(TIMEOUT));
+      return call.apply(Rows.of(lease.service()), Deadline.after(TIMEOUT));
     }
   }
 

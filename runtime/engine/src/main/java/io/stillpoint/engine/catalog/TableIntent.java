@@ -11,6 +11,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.format.table.TableStatus;
 import io.stillpoint.protocol.json.Json;
@@ -132,7 +133,11 @@ public record TableIntent(
 
   /** Returns the scope of mutual exclusion: only one intent per table name can be active. */
   String scope() {
-    return "table/" + definition.account() + "/" + definition.name();
+    return MetadataCollection.TABLE_INTENTS.name()
+        + "/"
+        + definition.account()
+        + "/"
+        + definition.name();
   }
 
   Bytes payload() {

@@ -3,7 +3,6 @@ package io.stillpoint.engine.catalog;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
@@ -11,6 +10,8 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransactionAffinity {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionAffinity.class);
-  private static final String COLLECTION = "joined";
+  private static final MetadataCollection COLLECTION = MetadataCollection.JOINED_TABLES;
 
   /** Number of days for which a transaction keeps its tables related. */
   private static final long RETENTION_DAYS = 7;
@@ -96,7 +97,7 @@ public final class TransactionAffinity {
                   .map(TableId::toString)
                   .collect(Collectors.toCollection(TreeSet::new)));
       for (String other : ids.subList(1, ids.size())) {
-        write(lease.service().keyValues(), ids.get(0) + "/" + other, today, deadline);
+        write(Rows.of(lease.service()), ids.get(0) + "/" + other, today, deadline);
       }
 
       recordedDays.put(Set.copyOf(tables), today);
@@ -106,8 +107,7 @@ public final class TransactionAffinity {
     }
   }
 
-  private static void write(
-      VersionedKeyValueStore rows, String pair, long today, Deadline deadline) {
+  private static void write(Rows rows, String pair, long today, Deadline deadline) {
     Bytes value = Bytes.utf8(Long.toString(today));
     try {
       rows.create(COLLECTION, pair, value, deadline);
@@ -144,7 +144,7 @@ public final class TransactionAffinity {
     List<Set<TableId>> pairs = new ArrayList<>();
     String after = "";
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      VersionedKeyValueStore rows = lease.service().keyValues();
+      Rows rows = Rows.of(lease.service());
       while (true) {
         List<VersionedRow> page = rows.list(COLLECTION, after, PAGE_SIZE, deadline);
         for (VersionedRow row : page) {
@@ -163,7 +163,7 @@ public final class TransactionAffinity {
     }
   }
 
-  private static void remove(VersionedKeyValueStore rows, VersionedRow row, Deadline deadline) {
+  private static void remove(Rows rows, VersionedRow row, Deadline deadline) {
     try {
       rows.delete(COLLECTION, row.key(), row.revision(), deadline);
     } catch (StaleRevisionException e) {

@@ -27,6 +27,7 @@ import io.stillpoint.engine.catalog.TableHandle;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.transfer.Flush;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.StreamDefinition;
@@ -61,7 +62,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeletedStreams {
   private static final Logger LOG = LoggerFactory.getLogger(DeletedStreams.class);
-  private static final String COLLECTION = "deleted-stream";
+  private static final MetadataCollection COLLECTION = MetadataCollection.DELETED_STREAMS;
 
   private static final String HOLDER_PREFIX = "deleted-streams-";
   private static final Duration HOLDER_LIFETIME = StreamDefinition.RETENTION.plusHours(1);

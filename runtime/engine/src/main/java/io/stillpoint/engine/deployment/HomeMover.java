@@ -34,7 +34,7 @@ public record HomeMover(
 
   /** The collections that a store has even if nobody has used it. */
   private static final List<String> BOOKKEEPING =
-      List.of(STORE, ServerRegistry.COLLECTION, Timelines.COLLECTION, "demand");
+      List.of(STORE, ServerRegistry.COLLECTION.name(), Timelines.COLLECTION, "demand");
 
   private static final String OTHER_SERVERS =
       "Other servers use '%s'. Stop them for the move; server:list shows them. One that has"

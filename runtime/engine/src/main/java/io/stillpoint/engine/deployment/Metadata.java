@@ -83,21 +83,21 @@ public final class Metadata {
     }
   }
 
-  public Optional<VersionedRow> get(String collection, String key) {
-    return call((store, deadline) -> store.keyValues().get(collection, key, deadline));
+  public Optional<VersionedRow> get(MetadataCollection collection, String key) {
+    return call((store, deadline) -> Rows.of(store).get(collection, key, deadline));
   }
 
   /** Inserts a row unless it exists. */
-  public void add(String collection, String key, Bytes value) {
+  public void add(MetadataCollection collection, String key, Bytes value) {
     try {
-      call((store, deadline) -> store.keyValues().create(collection, key, value, deadline));
+      call((store, deadline) -> Rows.of(store).create(collection, key, value, deadline));
     } catch (StaleRevisionException e) {
       // Another thread or server has added the same row.
     }
   }
 
   /** Inserts or replaces a row, unless it has the value already. Fails if it changes meanwhile. */
-  public void put(String collection, String key, Bytes value) {
+  public void put(MetadataCollection collection, String key, Bytes value) {
     Optional<VersionedRow> row = get(collection, key);
     if (row.isEmpty() || !row.get().value().equals(value)) {
       replace(collection, key, row, value);
@@ -110,36 +110,34 @@ public final class Metadata {
    * @param read empty if the row was absent
    * @throws StaleRevisionException if it has changed
    */
-  public void replace(String collection, String key, Optional<VersionedRow> read, Bytes value) {
+  public void replace(
+      MetadataCollection collection, String key, Optional<VersionedRow> read, Bytes value) {
     call(
         (store, deadline) ->
             read.isEmpty()
-                ? store.keyValues().create(collection, key, value, deadline)
-                : store
-                    .keyValues()
-                    .update(collection, key, read.get().revision(), value, deadline));
+                ? Rows.of(store).create(collection, key, value, deadline)
+                : Rows.of(store).update(collection, key, read.get().revision(), value, deadline));
   }
 
-  public void delete(String collection, String key) {
+  public void delete(MetadataCollection collection, String key) {
     try (Lease<CoordinationStore> lease = lease()) {
       get(collection, key)
           .ifPresent(
               row ->
-                  lease
-                      .service()
-                      .keyValues()
+                  Rows.of(lease.service())
                       .delete(collection, key, row.revision(), Deadline.after(TIMEOUT)));
     }
   }
 
   /** Decodes the rows whose keys extend a prefix, in key order. */
-  public <T> List<T> list(String collection, String prefix, Function<VersionedRow, T> decoder) {
+  public <T> List<T> list(
+      MetadataCollection collection, String prefix, Function<VersionedRow, T> decoder) {
     List<T> values = new ArrayList<>();
     String last = prefix;
     while (true) {
       String after = last;
       List<VersionedRow> page =
-          call((store, deadline) -> store.keyValues().list(collection, after, PAGE_SIZE, deadline))
+          call((store, deadline) -> Rows.of(store).list(collection, after, PAGE_SIZE, deadline))
               .stream()
               .filter(row -> row.key().startsWith(prefix))
               .toList();

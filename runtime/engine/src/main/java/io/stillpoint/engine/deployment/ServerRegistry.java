@@ -6,7 +6,6 @@ import static io.stillpoint.engine.codec.FieldType.mapOf;
 
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
@@ -44,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerRegistry {
   private static final Logger LOG = LoggerFactory.getLogger(ServerRegistry.class);
 
-  static final String COLLECTION = "server";
+  static final MetadataCollection COLLECTION = MetadataCollection.SERVERS;
 
   /** The key in a report's instances that stands for all those that it does not name. */
   public static final String ANY_OTHER = "*";
@@ -136,7 +135,7 @@ public final class ServerRegistry {
   public void put(Report report, Deadline deadline) {
     Bytes value = codec(report.id()).encode(report);
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      VersionedKeyValueStore rows = lease.service().keyValues();
+      Rows rows = Rows.of(lease.service());
       rows.get(COLLECTION, report.id(), deadline)
           .ifPresentOrElse(
               row -> rows.update(COLLECTION, row.key(), row.revision(), value, deadline),
@@ -147,7 +146,7 @@ public final class ServerRegistry {
   /** Removes this server's report. */
   public void leave(Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      VersionedKeyValueStore rows = lease.service().keyValues();
+      Rows rows = Rows.of(lease.service());
       rows.get(COLLECTION, id, deadline)
           .ifPresent(row -> rows.delete(COLLECTION, id, row.revision(), deadline));
     }
@@ -205,7 +204,7 @@ public final class ServerRegistry {
   private List<Sighting> look(Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
       List<VersionedRow> rows =
-          lease.service().keyValues().list(COLLECTION, "", MAX_SERVERS, deadline).stream()
+          Rows.of(lease.service()).list(COLLECTION, "", MAX_SERVERS, deadline).stream()
               .filter(row -> !row.key().equals(id))
               .toList();
       // A server that starts alone need not wait to learn that the reports are left over.
@@ -217,7 +216,7 @@ public final class ServerRegistry {
   /** Deletes a report unless its server has replaced it. Returns whether it is gone. */
   private boolean delete(VersionedRow row, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      lease.service().keyValues().delete(COLLECTION, row.key(), row.revision(), deadline);
+      Rows.of(lease.service()).delete(COLLECTION, row.key(), row.revision(), deadline);
       return true;
     } catch (StaleRevisionException e) {
       return e.currentRevision() == 0;

@@ -129,13 +129,13 @@ public final class JobAdmin implements Jobs, MetricSource {
 
   private Collection<JobSummary> list(JobKind kind) {
     Map<String, JobSummary> byId = new HashMap<>();
-    for (JobReport report : monitor.unfinished(kind.queue())) {
+    for (JobReport report : monitor.unfinished(kind.queue().name())) {
       JobSummary job = summarize(kind, report);
       byId.put(job.id(), job);
     }
     // Read second, so that a job which ends meanwhile is not missed.
     Instant since = backends.clock().instant().minus(JobMonitor.HISTORY);
-    monitor.store(kind.queue()).history().stream()
+    monitor.store(kind.queue().name()).history().stream()
         .filter(ended -> !ended.endedBefore(since))
         .map(ended -> summarize(kind, ended))
         .forEach(job -> byId.put(job.id(), job));
@@ -152,7 +152,7 @@ public final class JobAdmin implements Jobs, MetricSource {
       return kind.describe(report).summarize(report);
     } catch (RuntimeException e) {
       String reason = "Cannot read the state of the job: " + Throwables.message(e);
-      return new JobDescription(kind.queue(), "Job " + report.job().id(), Stage.RUNNING)
+      return new JobDescription(kind.queue().name(), "Job " + report.job().id(), Stage.RUNNING)
           .problem(Problem.forOperator(Problem.Code.FAILURE, reason))
           .summarize(report);
     }
@@ -244,7 +244,7 @@ public final class JobAdmin implements Jobs, MetricSource {
     if (ID_PATTERN.matcher(id).matches()) {
       for (JobKind kind : monitor.kinds()) {
         Optional<Job> job = run(() -> monitor.find(kind.queueId(id))).map(JobReport::job);
-        if (job.isPresent() && job.get().queue().equals(kind.queue())) {
+        if (job.isPresent() && job.get().queue().equals(kind.queue().name())) {
           return new QueuedHandle(metadata, monitor, kind, job.get());
         }
       }

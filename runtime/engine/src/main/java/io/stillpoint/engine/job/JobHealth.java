@@ -28,7 +28,7 @@ public final class JobHealth implements MetricSource, HealthCheck {
   }
 
   private List<JobReport> stalled(JobKind kind) {
-    return monitor.unfinished(kind.queue()).stream().filter(JobReport::isStalled).toList();
+    return monitor.unfinished(kind.queue().name()).stream().filter(JobReport::isStalled).toList();
   }
 
   private List<JobSummary> stalledLocally() {
@@ -66,7 +66,7 @@ public final class JobHealth implements MetricSource, HealthCheck {
   @Override
   public List<Metric> metrics() {
     List<Metric> metrics = new ArrayList<>();
-    monitor.kinds().forEach(kind -> metrics.add(metric(kind.queue(), stalled(kind).size())));
+    monitor.kinds().forEach(kind -> metrics.add(metric(kind.queue().name(), stalled(kind).size())));
     metrics.add(metric("local", stalledLocally().size()));
     return metrics;
   }

@@ -4,6 +4,7 @@ import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.coordination.JobQueue;
 import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.List;
  * or {@code ServiceException}.
  */
 public interface JobKind {
-  /** Returns the queue name, which must be the same on every server of the cluster. */
-  String queue();
+  /** Returns the queue, whose declaration says what a rollback does to its jobs. */
+  MetadataCollection queue();
 
   /**
    * Creates a handler that continues from {@link Job#progress}. Must not block.

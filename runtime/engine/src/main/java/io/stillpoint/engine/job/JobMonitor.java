@@ -86,11 +86,11 @@ public final class JobMonitor implements AutoCloseable {
   }
 
   void register(JobKind kind) {
-    kinds.put(kind.queue(), kind);
+    kinds.put(kind.queue().name(), kind);
   }
 
   void unregister(JobKind kind) {
-    kinds.remove(kind.queue(), kind);
+    kinds.remove(kind.queue().name(), kind);
   }
 
   /** Returns the registered kinds, ordered by queue. */

@@ -154,7 +154,7 @@ public final class JobRunner implements AutoCloseable {
         } else if (!unfinished(jobs, name).isEmpty()) {
           // An unused ID may belong to a purged job whose successor is still running.
           return;
-        } else if (jobs.add(id, kind.queue(), payload, Duration.ZERO, defaultDeadline())) {
+        } else if (jobs.add(id, kind.queue().name(), payload, Duration.ZERO, defaultDeadline())) {
           return;
         }
         // The job with this ID is done, or someone else has just added it. Try the next ID.
@@ -163,7 +163,7 @@ public final class JobRunner implements AutoCloseable {
   }
 
   private List<String> unfinished(JobQueue jobs, String name) {
-    return jobs.unfinished(kind.queue(), MAX_UNFINISHED_SCAN, defaultDeadline()).stream()
+    return jobs.unfinished(kind.queue().name(), MAX_UNFINISHED_SCAN, defaultDeadline()).stream()
         .map(Job::id)
         .filter(id -> id.substring(0, id.lastIndexOf('/')).equals(name))
         .toList();
@@ -212,11 +212,12 @@ public final class JobRunner implements AutoCloseable {
       JobQueue jobs = store.service().jobs();
       int purged;
       do {
-        purged = jobs.purge(kind.queue(), age, PURGE_BATCH_SIZE, defaultDeadline());
+        purged = jobs.purge(kind.queue().name(), age, PURGE_BATCH_SIZE, defaultDeadline());
       } while (purged == PURGE_BATCH_SIZE);
       store().purgeHistory(kind::retention);
     } catch (StorageException | ServiceException e) {
-      LOG.debug("Cannot purge completed jobs from queue {}: {}", kind.queue(), e.getMessage());
+      LOG.debug(
+          "Cannot purge completed jobs from queue {}: {}", kind.queue().name(), e.getMessage());
     }
   }
 
@@ -233,7 +234,8 @@ public final class JobRunner implements AutoCloseable {
       while (hasCapacity()) {
         Optional<Claim> claim;
         try (Lease<CoordinationStore> store = metadata.lease()) {
-          claim = store.service().jobs().claim(kind.queue(), owner, lease(), defaultDeadline());
+          claim =
+              store.service().jobs().claim(kind.queue().name(), owner, lease(), defaultDeadline());
         }
         if (claim.isEmpty()) {
           return;
@@ -242,7 +244,7 @@ public final class JobRunner implements AutoCloseable {
       }
     } catch (StorageException | ServiceException e) {
       // The metadata store is unavailable. The next wake-up or poll retries.
-      LOG.debug("Cannot claim jobs from queue {}: {}", kind.queue(), e.getMessage());
+      LOG.debug("Cannot claim jobs from queue {}: {}", kind.queue().name(), e.getMessage());
     }
   }
 
@@ -326,7 +328,7 @@ public final class JobRunner implements AutoCloseable {
       LOG.warn(
           "A job step in queue {} did not stop within {} s; this server's jobs will "
               + "resume when their leases expire",
-          kind.queue(),
+          kind.queue().name(),
           SHUTDOWN_TIMEOUT.toSeconds());
       return;
     }
@@ -343,7 +345,7 @@ public final class JobRunner implements AutoCloseable {
   }
 
   JobStore store() {
-    return monitor.store(kind.queue());
+    return monitor.store(kind.queue().name());
   }
 
   EngineClock clock() {

@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.JobReport.Outcome;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
@@ -34,7 +35,7 @@ public final class JobStore {
   private final Metadata metadata;
   private final EngineClock clock;
   private final String queue;
-  private final String historyCollection;
+  private final MetadataCollection historyCollection;
 
   /** A row of the history. Its key is the job's ID. */
   record EndedJob(Bytes payload, JobProgress progress) {
@@ -51,7 +52,7 @@ public final class JobStore {
     this.metadata = metadata;
     this.clock = clock;
     this.queue = queue;
-    historyCollection = "ended-" + queue;
+    historyCollection = MetadataCollection.historyOf(queue);
   }
 
   /** Accepts a job with a single write, unless the queue has its ID already. */

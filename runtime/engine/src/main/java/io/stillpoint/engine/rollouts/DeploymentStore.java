@@ -7,6 +7,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 @Component(service = DeploymentStore.class)
 public final class DeploymentStore {
   private static final Logger LOG = LoggerFactory.getLogger(DeploymentStore.class);
-  private static final String COLLECTION = "deployment";
+  private static final MetadataCollection COLLECTION = MetadataCollection.DEPLOYMENT;
   private static final String KEY = "record";
   private static final Retry RETRY = Retry.onResult().atMost(10);
 
@@ -65,7 +66,7 @@ public final class DeploymentStore {
             .resolve(ConfigurationFolders.SHARED)
             .toAbsolutePath();
     copy = new LocalFile<>(folder.resolve("record.json"), DeploymentFormat.REVISION, Revision.NONE);
-    signatures.register(COLLECTION, this::sensitiveRecords);
+    signatures.register(COLLECTION.name(), this::sensitiveRecords);
   }
 
   /** Returns the folder of this server's copies. */
@@ -286,6 +287,6 @@ public final class DeploymentStore {
   }
 
   private static String signatureKey(Revision revision) {
-    return COLLECTION + "/" + revision.id();
+    return COLLECTION.name() + "/" + revision.id();
   }
 }

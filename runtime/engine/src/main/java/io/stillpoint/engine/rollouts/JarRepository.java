@@ -5,6 +5,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.support.config.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,9 +30,9 @@ import java.util.stream.Stream;
  */
 record JarRepository(Metadata metadata, Path folder) {
   /** Has one small row for each jar, because listing the parts would read them all. */
-  private static final String JARS = "jar";
+  private static final MetadataCollection JARS = MetadataCollection.JARS;
 
-  private static final String PARTS = "jar-part";
+  private static final MetadataCollection PARTS = MetadataCollection.JAR_PARTS;
   private static final int PART_BYTES = 256 << 10;
   private static final int MAX_PARTS = 1_024;
 

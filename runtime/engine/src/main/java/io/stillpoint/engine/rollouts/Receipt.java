@@ -3,6 +3,7 @@ package io.stillpoint.engine.rollouts;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.server.audit.AuditEvent;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +16,7 @@ import java.util.Set;
  * @param problem empty unless the turn has failed
  */
 record Receipt(String rollout, Rollout.State state, Outcome outcome, Optional<String> problem) {
-  private static final String COLLECTION = "receipt";
+  private static final MetadataCollection COLLECTION = MetadataCollection.RECEIPTS;
   private static final int MAX_PROBLEM_LENGTH = 1_000;
 
   /** The names are stored. */

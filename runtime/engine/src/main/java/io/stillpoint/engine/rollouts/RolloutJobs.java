@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.JobAction;
 import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
@@ -29,11 +30,11 @@ record RolloutJobs(
     DeploymentStore store,
     JarRepository jars)
     implements JobKind {
-  private static final String KIND = "rollout";
+  private static final String KIND = MetadataCollection.ROLLOUT_JOBS.name();
 
   @Override
-  public String queue() {
-    return KIND;
+  public MetadataCollection queue() {
+    return MetadataCollection.ROLLOUT_JOBS;
   }
 
   /** Adds a rollout's job unless it exists. Blocks. */

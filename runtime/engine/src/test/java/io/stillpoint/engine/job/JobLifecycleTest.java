@@ -11,6 +11,7 @@ import io.stillpoint.api.error.TransientException;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.JobHandler.Attempt;
 import io.stillpoint.engine.job.JobHandler.Step;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
@@ -46,8 +47,12 @@ class JobLifecycleTest {
   private record Kind(Function<Attempt, Step> step, Function<Problem, Step> stop)
       implements JobKind {
     @Override
-    public String queue() {
-      return QUEUE;
+    public MetadataCollection queue() {
+      return new MetadataCollection(
+          MetadataCollection.Kind.QUEUE,
+          QUEUE,
+          MetadataCollection.Behavior.DERIVED,
+          "It counts again.");
     }
 
     @Override

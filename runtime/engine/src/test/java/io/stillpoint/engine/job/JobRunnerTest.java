@@ -13,6 +13,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Bulkhead;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
@@ -113,8 +114,12 @@ class JobRunnerTest {
     JobKind kind =
         new JobKind() {
           @Override
-          public String queue() {
-            return "counting";
+          public MetadataCollection queue() {
+            return new MetadataCollection(
+                MetadataCollection.Kind.QUEUE,
+                "counting",
+                MetadataCollection.Behavior.DERIVED,
+                "It counts again.");
           }
 
           @Override

@@ -9,13 +9,15 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the signatures of records. Blocks, and fails as {@link Metadata} does. */
 public record SignatureRows(Metadata metadata, InstanceIdentities identities) {
-  static final String COLLECTION = "signature";
+  static final MetadataCollection COLLECTION = MetadataCollection.SIGNATURES;
 
   List<StoredSignature> list() {
     return metadata.list(COLLECTION, "", this::decode);
@@ -37,8 +39,8 @@ public record SignatureRows(Metadata metadata, InstanceIdentities identities) {
     metadata.call(
         (store, deadline) ->
             row.revision() == 0
-                ? store.keyValues().create(COLLECTION, row.key(), value, deadline)
-                : store.keyValues().update(COLLECTION, row.key(), row.revision(), value, deadline));
+                ? Rows.of(store).create(COLLECTION, row.key(), value, deadline)
+                : Rows.of(store).update(COLLECTION, row.key(), row.revision(), value, deadline));
   }
 
   void delete(String key) {

@@ -5,7 +5,6 @@ import static io.stillpoint.engine.codec.FieldType.mapOf;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
@@ -13,6 +12,8 @@ import io.stillpoint.engine.codec.FieldType;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.dynamodb.quota.RateLimit.Report;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * server. Blocks, and fails as {@link Metadata} does. Not thread-safe.
  */
 final class DemandExchange {
-  private static final String COLLECTION = "demand";
+  private static final MetadataCollection COLLECTION = MetadataCollection.DEMAND;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_SERVERS = 1000;
 
@@ -69,7 +70,7 @@ final class DemandExchange {
   Map<String, List<Report>> exchange(Map<String, Report> own) {
     Deadline deadline = Deadline.after(TIMEOUT);
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      VersionedKeyValueStore store = lease.service().keyValues();
+      Rows store = Rows.of(lease.service());
       List<VersionedRow> rows = store.list(COLLECTION, "", MAX_SERVERS, deadline);
       VersionedRow ownRow = rows.stream().filter(this::isOwn).findAny().orElse(null);
       List<VersionedRow> otherRows = rows.stream().filter(row -> !isOwn(row)).toList();
@@ -85,8 +86,7 @@ final class DemandExchange {
   }
 
   /** Deletes the rows that have not changed for {@link #MAX_SILENCE}, and returns the others. */
-  private List<VersionedRow> deleteSilent(
-      VersionedKeyValueStore store, List<VersionedRow> rows, Deadline deadline) {
+  private List<VersionedRow> deleteSilent(Rows store, List<VersionedRow> rows, Deadline deadline) {
     Map<RowVersion, Countdown> previous = expiries;
     expiries = new HashMap<>();
     List<VersionedRow> live = new ArrayList<>();
@@ -115,10 +115,7 @@ final class DemandExchange {
 
   /** Stores this server's reports. A server without any has no row. */
   private void publish(
-      VersionedKeyValueStore store,
-      @Nullable VersionedRow ownRow,
-      Map<String, Report> reports,
-      Deadline deadline) {
+      Rows store, @Nullable VersionedRow ownRow, Map<String, Report> reports, Deadline deadline) {
     if (reports.isEmpty()) {
       if (ownRow != null) {
         store.delete(COLLECTION, id, ownRow.revision(), deadline);

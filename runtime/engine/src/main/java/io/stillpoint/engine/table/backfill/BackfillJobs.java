@@ -9,6 +9,7 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
@@ -32,7 +33,7 @@ import java.util.List;
  * definition is authoritative: a job ends if its index no longer needs a backfill. Thread-safe.
  */
 public final class BackfillJobs implements JobKind, AutoCloseable {
-  public static final String QUEUE = "index-build";
+  public static final String QUEUE = MetadataCollection.BACKFILL_JOBS.name();
 
   /** The job lease, sized to outlast one page on a slow database. */
   public static final Duration LEASE = Duration.ofSeconds(20);
@@ -124,8 +125,8 @@ public final class BackfillJobs implements JobKind, AutoCloseable {
   }
 
   @Override
-  public String queue() {
-    return QUEUE;
+  public MetadataCollection queue() {
+    return MetadataCollection.BACKFILL_JOBS;
   }
 
   @Override

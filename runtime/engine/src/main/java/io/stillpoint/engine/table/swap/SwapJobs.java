@@ -8,6 +8,7 @@ import io.stillpoint.engine.admin.Problem;
 import io.stillpoint.engine.admin.Progress;
 import io.stillpoint.engine.catalog.SwapRecord;
 import io.stillpoint.engine.catalog.SwapRecord.State;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.job.JobDescription;
 import io.stillpoint.engine.job.JobHandler;
 import io.stillpoint.engine.job.JobKind;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class SwapJobs implements JobKind, AutoCloseable {
-  public static final String QUEUE = "swap";
+  public static final String QUEUE = MetadataCollection.SWAP_JOBS.name();
 
   /** The job lease, sized to outlast one step on a slow database. */
   public static final Duration LEASE = Duration.ofSeconds(20);
@@ -77,8 +78,8 @@ public final class SwapJobs implements JobKind, AutoCloseable {
   }
 
   @Override
-  public String queue() {
-    return QUEUE;
+  public MetadataCollection queue() {
+    return MetadataCollection.SWAP_JOBS;
   }
 
   @Override
