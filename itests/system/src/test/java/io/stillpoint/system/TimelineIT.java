@@ -203,7 +203,9 @@ class TimelineIT {
                   "recover", "--choose", "table/Orders=abandon", "--discard-writes", "--yes"),
               "no finding about table/Orders");
           assertFails(
-              second.run("instance:accept", "extra", "--discard-writes"), "Another server serves");
+              second.run(
+                  "recover", "--yes", "--choose", "instance/extra=accept", "--discard-writes"),
+              "instance/extra");
           first.put(5, 5);
         }
       }
@@ -246,8 +248,10 @@ class TimelineIT {
     backend.copy(right, database);
     try (Server server = new Server("only", config)) {
       server.awaitRefusal("is on a timeline that was abandoned");
-      assertFails(server.run("instance:accept", "extra"), "Add --discard-writes");
-      server.admin.shell("instance:accept", "extra", "--discard-writes");
+      assertFails(
+          server.run("recover", "--yes", "--choose", "instance/extra=accept"), "--discard-writes");
+      server.admin.shell(
+          "recover", "--yes", "--choose", "instance/extra=accept", "--discard-writes");
       server.put(10, 5);
       Waits.untilRestorable(server.client, "Orders", Instant.now());
 

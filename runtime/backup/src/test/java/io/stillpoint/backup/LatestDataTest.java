@@ -228,7 +228,7 @@ class LatestDataTest extends DeploymentsFixture {
           "the instance is refused",
           () ->
               server.engine.backends.instances().stream()
-                  .anyMatch(instance -> instance.toString().contains("instance:accept")));
+                  .anyMatch(instance -> instance.toString().contains("run recover")));
       server.engine.deployment.timelines.choose("far", TestEngine.deadline());
       saveAndLose(server);
     }

@@ -19,6 +19,9 @@ record Choices(Optional<Damage> damage) {
 
   /** Returns the acceptable remedies, the best first. */
   List<Remedy> inOrder(Finding found) {
+    if (found.subject().startsWith("instance/")) {
+      return found.remedies();
+    }
     if (found.subject().startsWith("table/")) {
       return found.remedies().stream()
           // Every simulated instance returns, if only with an empty database.

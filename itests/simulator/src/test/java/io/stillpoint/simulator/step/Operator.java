@@ -10,7 +10,6 @@ import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.Jobs;
-import io.stillpoint.engine.admin.Recovery;
 import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.admin.Swaps;
 import io.stillpoint.engine.admin.TableSummary;
@@ -55,7 +54,6 @@ final class Operator {
   /** Spans the servers' longest interval between polls, so that no work is still undiscovered. */
   private static final int CALM_ROUNDS = 3;
 
-  static final Pattern ACCEPT = Pattern.compile("instance:accept (\\w+)");
   private static final Pattern DELETE_OWNER = Pattern.compile("delete (deployments/\\S+)\\*");
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
@@ -172,17 +170,6 @@ final class Operator {
       // Such a job quotes its last attempt, whose remedy may be for a fault that has ended.
       return;
     }
-    find(ACCEPT, warning)
-        .ifPresent(
-            instance -> {
-              requireDamage(warning);
-              reportedInstances.add(Instance.named(instance));
-              simulation.remedy(
-                  "instance:accept %s --discard-writes on %s".formatted(instance, server),
-                  () ->
-                      site.call(
-                          server, Recovery.class, recovery -> recovery.accept(instance, true)));
-            });
     find(DELETE_OWNER, warning)
         .ifPresent(
             prefix -> {

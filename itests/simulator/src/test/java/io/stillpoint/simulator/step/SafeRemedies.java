@@ -4,9 +4,6 @@ import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
-import io.stillpoint.engine.admin.Recovery;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.simulator.world.Server;
 
 /**
@@ -16,20 +13,8 @@ import io.stillpoint.simulator.world.Server;
 record SafeRemedies(Simulation simulation, Site site) {
   void follow() {
     for (Server server : site.deployment.servers()) {
-      site.call(server, BackendDirectory.class, BackendDirectory::instances)
-          .ifSucceeded(instances -> instances.forEach(instance -> acceptIfAsked(server, instance)));
       RecoverCommand command = new RecoverCommand(simulation, site, server);
       command.findings(Area.TABLES).forEach(found -> resolve(command, found));
-    }
-  }
-
-  private void acceptIfAsked(Server server, InstanceState instance) {
-    if (Operator.ACCEPT.matcher(instance.problem().orElse("")).find()) {
-      simulation.remedy(
-          "instance:accept %s on %s".formatted(instance.name(), server),
-          () ->
-              site.call(
-                  server, Recovery.class, recovery -> recovery.accept(instance.name(), false)));
     }
   }
 

@@ -4,6 +4,7 @@ import io.stillpoint.engine.admin.Metric;
 import io.stillpoint.engine.admin.MetricSource;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.deployment.timeline.Timeline;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,12 +54,12 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
   private Optional<String> rollback(String instance) {
     return timelines
         .unacknowledgedRollback(instance)
-        .map(
-            timeline ->
-                ("The database of '%1$s' was found rolled back or empty at %2$s."
-                        + " Acknowledged writes may be lost. Check the data, then run instance:accept"
-                        + " %1$s.")
-                    .formatted(instance, Timelines.format(timeline.started())));
+        .map(timeline -> describe(instance, timeline) + " Run recover.");
+  }
+
+  static String describe(String instance, Timeline rollback) {
+    return "The database of '%s' was found rolled back or empty at %s. Acknowledged writes may be lost."
+        .formatted(instance, Timelines.format(rollback.started()));
   }
 
   private Optional<String> overdueStamp(String instance) {

@@ -11,6 +11,7 @@ import io.stillpoint.engine.backend.Verdict;
 import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
+import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.deployment.timeline.Timeline.Cause;
 import io.stillpoint.engine.deployment.timeline.Witness;
 import io.stillpoint.engine.time.EngineClock;
@@ -127,10 +128,16 @@ final class TimelineCheck {
   }
 
   /** Acknowledges the rollbacks that this server has reported, and returns the new record. */
-  InstanceRecord acknowledge() {
+  InstanceRecord acknowledge(Timeline rollback) {
     VersionedRow row = readRow();
-    if (row == null || hasNewTimeline(row)) {
-      throw ServiceException.validation("The instance has just changed. See health:check.");
+    if (row == null
+        || hasNewTimeline(row)
+        || witness
+            .get()
+            .flatMap(InstanceRecord::unacknowledgedRollback)
+            .filter(latest -> !latest.equals(rollback))
+            .isPresent()) {
+      throw ServiceException.validation("The instance has just changed. Run recover again.");
     }
     Reading reading = read(row);
     InstanceRecord acknowledged = reading.expected().acknowledge();
@@ -269,7 +276,7 @@ final class TimelineCheck {
   private Verdict deferToOthers(boolean contested) {
     return contested
         ? refused(
-            "is not the database that another server has been using. Correct this server's files in etc/")
+            "is not the database that another server has been using. Correct the instance's settings on this server")
         : pending("Its database lacks the last stamp, and other servers may still see it.");
   }
 
@@ -292,7 +299,7 @@ final class TimelineCheck {
     register(reading, expected.seen(branch(reading, Cause.ROLLBACK)));
     LOG.warn(
         "The database of the instance '{}' was rolled back, and now starts a new timeline."
-            + " Acknowledged writes may be lost. See health:check.",
+            + " Acknowledged writes may be lost. Run recover.",
         target.name());
     return Verdict.ADMITTED;
   }
@@ -387,9 +394,9 @@ final class TimelineCheck {
 
   private Verdict refusedUnlessChosen(String finding) {
     return refused(
-        ("%s. Correct the files in etc/, or put the right database back. To serve this one anyway,"
-                + " run instance:accept %s --discard-writes")
-            .formatted(finding, target.name()));
+        finding
+            + ". Correct the instance's settings, or put the right database back. To serve this one"
+            + " anyway, run recover");
   }
 
   private Verdict refused(String findingAndRemedy) {

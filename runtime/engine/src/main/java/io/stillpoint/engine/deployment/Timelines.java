@@ -199,10 +199,10 @@ public final class Timelines {
     }
   }
 
-  /** Ends the warning about a serving instance's rollbacks, on all servers. */
-  public void acknowledge(String instance, Deadline deadline) {
+  /** Ends the warning about a serving instance's rollbacks on all servers, unless one is later. */
+  void acknowledge(String instance, Timeline rollback, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      check(lease, TimelineCheck::acknowledge, deadline);
+      check(lease, check -> check.acknowledge(rollback), deadline);
     }
   }
 

@@ -3,7 +3,6 @@ package io.stillpoint.engine.deployment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
@@ -18,9 +17,6 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.Recovery;
-import io.stillpoint.engine.admin.Recovery.Acceptance;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.catalog.NameRegistry;
@@ -30,7 +26,7 @@ import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.table.lifecycle.ControlPlane;
-import io.stillpoint.engine.table.recovery.RecoveryAdmin;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.engine.testing.TestClock;
 import io.stillpoint.engine.testing.Waits;
@@ -95,7 +91,7 @@ class TimelinesTest {
     final BackendDirectory backends = new BackendDirectory(false, clock);
     final TestDeployment deployment;
     final NameRegistry registry;
-    final Recovery recovery;
+    final InstanceFindings recovery;
     final JobMonitor jobs;
     final ControlPlane control;
 
@@ -123,15 +119,8 @@ class TimelinesTest {
               tables,
               jobs);
       recovery =
-          new RecoveryAdmin(
-              backends,
-              deployment.metadata,
-              deployment.servers,
-              deployment.timelines,
-              registry,
-              deployment.placementRules,
-              deployment.inventory,
-              tables);
+          new InstanceFindings(
+              backends, deployment.metadata, deployment.servers, deployment.timelines);
       TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);
       Map<String, Object> homeProperties = properties(HOME, homeAt, UpdateMode.OVERLAPPING);
       backends.services().addCoordination(shared(homeView.coordination()), homeProperties);
@@ -287,9 +276,9 @@ class TimelinesTest {
     second.awaitServing();
     assertEquals(2, second.history(EXTRA).timelines().size());
     assertEquals(parent.id(), second.history(EXTRA).current().parent());
-    assertEquals(Acceptance.ACKNOWLEDGED, second.recovery.accept(EXTRA, false));
+    Remedies.applyRoutine(second.recovery);
     await("the warning ends everywhere", () -> !first.warns(EXTRA));
-    assertEquals(Acceptance.UNCHANGED, first.recovery.accept(EXTRA, false));
+    assertEquals(List.of(), first.recovery.findings());
   }
 
   @Test
@@ -325,8 +314,9 @@ class TimelinesTest {
     extra.database = right;
 
     first.awaitRefusal(EXTRA, "is on a timeline that was abandoned");
-    assertThrows(AdminException.class, () -> first.recovery.accept(EXTRA, false));
-    assertEquals(Acceptance.CHOSEN, first.recovery.accept(EXTRA, true));
+    assertEquals(
+        List.of("instance/extra=accept DISCARDS_WRITES"), Remedies.offered(first.recovery));
+    Remedies.apply(first.recovery, "instance/extra", "accept");
     assertEquals(original.id(), first.history(EXTRA).current().parent());
     assertTrue(first.history(EXTRA).knows(stray.id()));
     assertFalse(first.warns(EXTRA));
@@ -363,7 +353,7 @@ class TimelinesTest {
     home.database = right;
     Server returned = start("first", extra);
     returned.awaitRefusal(HOME, "is on a timeline that was abandoned");
-    assertEquals(Acceptance.CHOSEN, returned.recovery.accept(HOME, true));
+    Remedies.apply(returned.recovery, "instance/local", "accept");
     returned.awaitServing();
   }
 

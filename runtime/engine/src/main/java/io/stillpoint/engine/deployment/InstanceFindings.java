@@ -1,0 +1,117 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.FindingSource;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.InstanceState;
+import io.stillpoint.engine.deployment.timeline.Timeline;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Tells {@code recover} of the databases that were rolled back or are refused. */
+@Component
+public final class InstanceFindings implements FindingSource {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final ServerRegistry servers;
+  private final Timelines timelines;
+
+  @Activate
+  public InstanceFindings(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference ServerRegistry servers,
+      @Reference Timelines timelines) {
+    this.backends = backends;
+    this.metadata = metadata;
+    this.servers = servers;
+    this.timelines = timelines;
+  }
+
+  @Override
+  public Finding.Area area() {
+    return Finding.Area.INSTANCES;
+  }
+
+  @Override
+  public List<Finding> findings() {
+    return backends.instances().stream()
+        .map(InstanceState::name)
+        .distinct()
+        // Without the metadata store, nothing can be decided about the other instances.
+        .filter(instance -> metadata.isHome(instance) || backends.isServing(metadata.home()))
+        .flatMap(instance -> examine(instance).stream())
+        .toList();
+  }
+
+  private Optional<Finding> examine(String instance) {
+    return backends.isServing(instance)
+        ? timelines.unacknowledgedRollback(instance).map(timeline -> rolledBack(instance, timeline))
+        : backends.admission().refusal(instance).map(reason -> refused(instance, reason));
+  }
+
+  private Finding rolledBack(String instance, Timeline timeline) {
+    Remedy acknowledge =
+        new Remedy(
+            "acknowledge",
+            "Keeps the database as it is, and ends the warning about the rollback of %s."
+                .formatted(Timelines.format(timeline.started())),
+            Consent.ROUTINE,
+            () -> timelines.acknowledge(instance, timeline, Deadline.after(TIMEOUT)));
+    return new Finding(
+        "instance/" + instance, RollbackCheck.describe(instance, timeline), List.of(acknowledge));
+  }
+
+  private Finding refused(String instance, String reason) {
+    if (isServedElsewhere(instance)) {
+      return new Finding(
+          "instance/" + instance,
+          reason
+              + " Another server serves the registered database (see server:list). To abandon"
+              + " that database, first stop the servers that use it.",
+          List.of());
+    }
+    Remedy accept =
+        new Remedy(
+            "accept",
+            "Serves this database on a new timeline, without the writes that it lacks. Deletes nothing.",
+            Consent.DISCARDS_WRITES,
+            () -> accept(instance, reason));
+    return new Finding("instance/" + instance, reason, List.of(accept));
+  }
+
+  /** The store of a refused home is a copy too, and says nothing about the other servers. */
+  private boolean isServedElsewhere(String instance) {
+    if (metadata.isHome(instance)) {
+      return false;
+    }
+    return servers.running(Deadline.after(TIMEOUT)).stream()
+        .anyMatch(server -> server.serving().contains(instance));
+  }
+
+  private void accept(String instance, String reason) {
+    if (!backends.admission().refusal(instance).equals(Optional.of(reason))
+        || isServedElsewhere(instance)) {
+      throw new AdminException(
+          "The instance '" + instance + "' has just changed. Run recover again.");
+    }
+    timelines.choose(instance, Deadline.after(TIMEOUT));
+    if (!Wait.until(Deadline.after(TIMEOUT), POLL_INTERVAL, () -> backends.isServing(instance))) {
+      throw new AdminException(
+          "The database was accepted, but '%1$s' does not serve yet. See instance:diag %1$s."
+              .formatted(instance));
+    }
+  }
+}
