@@ -45,6 +45,9 @@ module io.stillpoint.engine {
       io.stillpoint.backup,
       io.stillpoint.migration,
       io.stillpoint.triggers;
+  exports io.stillpoint.engine.deployment.record to
+      io.stillpoint.backup,
+      io.stillpoint.triggers;
   exports io.stillpoint.engine.dynamodb to
       io.stillpoint.backup,
       io.stillpoint.triggers;

@@ -69,7 +69,7 @@ class MigrationIT {
               .shell("migration:status", "migrated", "--wait", "--json")
               .contains("\"state\":\"FOLLOWING\""));
       source.assertCopied(client, "migrated");
-      assertEquals("No record waits for confirmation.", admin.shell("masterkey:confirm"));
+      assertTrue(admin.shell("recover").endsWith("Nothing needs recovery."));
       admin.shell("migration:abort", "migrated");
       assertEquals("No migrations.", admin.shell("migration:status"));
     }

@@ -972,7 +972,7 @@ class MigrationTest {
     awaitEqual();
     target.signatures.revoke(SourceRecord.key(target.engine.open("Orders").id()));
     restart(Duration.ZERO, () -> change(1));
-    assertContains("masterkey:confirm", awaitState("UNSIGNED").problem().orElse(""));
+    assertContains("recover", awaitState("UNSIGNED").problem().orElse(""));
     assertEquals(Set.of(), target.addresses);
 
     target.signatures.confirm(target.signatures.unconfirmed());

@@ -5,7 +5,6 @@ import io.stillpoint.api.coordination.Intent;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.admin.TableVerifier;
 import io.stillpoint.engine.admin.AdminErrors;
-import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Area;
 import io.stillpoint.engine.admin.Finding.Remedy;
@@ -55,6 +54,8 @@ final class Operator {
   private static final int CALM_ROUNDS = 3;
 
   private static final Pattern DELETE_OWNER = Pattern.compile("delete (deployments/\\S+)\\*");
+  private static final Pattern KNOWN_TO_ONE_SERVER =
+      Pattern.compile("deployment record|lost these access keys");
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
       Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
@@ -181,11 +182,8 @@ final class Operator {
         .matcher(warning)
         .results()
         .forEach(match -> deleteStranded(new TableName(match.group(2), match.group(1)), warning));
-    if (warning.contains("run deployment:repair")) {
-      requireDamage(warning);
-      simulation.remedy(
-          "deployment:repair on " + server,
-          () -> site.run(server, Deployment.class, Deployment::repair));
+    if (KNOWN_TO_ONE_SERVER.matcher(warning).find()) {
+      recover(server, area -> area == Area.DECLARATIONS || area == Area.KEYS);
     }
     if (warning.contains("Run key:create")) {
       new ServerCommands(simulation, site).createKey();

@@ -1,19 +1,14 @@
 package io.stillpoint.engine.access;
 
 import io.stillpoint.engine.admin.AccessKeys;
-import io.stillpoint.engine.admin.AccessKeys.Unconfirmed;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Servers.Summary;
-import io.stillpoint.engine.deployment.SensitiveRecord;
-import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -22,21 +17,14 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = AccessKeys.class)
 public final class AccessKeyAdmin implements AccessKeys {
   private static final String STATUS_COMMAND = "key:list";
-  private static final String CONFIRM_COMMAND = "masterkey:confirm";
-
-  /** 128 bits, so that nobody can prepare two records with one code. */
-  private static final int CODE_LENGTH = 32;
 
   private final KeyRing ring;
   private final Servers servers;
-  private final RecordSignatures signatures;
 
   @Activate
-  public AccessKeyAdmin(
-      @Reference KeyRing ring, @Reference Servers servers, @Reference RecordSignatures signatures) {
+  public AccessKeyAdmin(@Reference KeyRing ring, @Reference Servers servers) {
     this.ring = ring;
     this.servers = servers;
-    this.signatures = signatures;
   }
 
   @Override
@@ -99,40 +87,6 @@ public final class AccessKeyAdmin implements AccessKeys {
                         .filter(server -> !server.masterKeys().contains(fingerprint))
                         .map(server -> server.id() + " on " + server.host())
                         .toList()));
-  }
-
-  @Override
-  public List<Unconfirmed> listUnconfirmed() {
-    return AdminErrors.translate(CONFIRM_COMMAND, signatures::unconfirmed).stream()
-        .map(record -> new Unconfirmed(code(record), record.key(), record.content()))
-        .toList();
-  }
-
-  @Override
-  public void confirm(List<String> codes) {
-    List<SensitiveRecord> chosen =
-        AdminErrors.translate(CONFIRM_COMMAND, signatures::unconfirmed).stream()
-            .filter(record -> codes.contains(code(record)))
-            .toList();
-    Set<String> found = chosen.stream().map(AccessKeyAdmin::code).collect(Collectors.toSet());
-    for (String code : codes) {
-      if (!found.contains(code)) {
-        throw new AdminException(
-            "No record with the code '"
-                + code
-                + "' waits for confirmation. Run masterkey:confirm to list them.");
-      }
-    }
-    AdminErrors.translate(
-        CONFIRM_COMMAND,
-        () -> {
-          signatures.confirm(chosen);
-          return chosen;
-        });
-  }
-
-  private static String code(SensitiveRecord record) {
-    return record.digest().substring(0, CODE_LENGTH);
   }
 
   private static Summary summarize(StoredKey key) {

@@ -45,6 +45,14 @@ public final class AccessKeyCheck implements HealthCheck, MetricSource {
       return new Result(
           ring.lacksMasterKey() ? Result.Status.CRITICAL : Result.Status.WARN, problems.get(0));
     }
+    List<String> lost = ring.lost().stream().map(StoredKey::name).toList();
+    if (!lost.isEmpty()) {
+      return new Result(
+          Result.Status.WARN,
+          "The metadata store has lost these access keys: "
+              + String.join(", ", lost)
+              + ". Run recover.");
+    }
     if (ring.lacksKeys()) {
       return new Result(
           Result.Status.WARN,

@@ -5,14 +5,19 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.deployment.masterkey.MasterKey;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.record.Withdrawal;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.SignaturePolicy;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;
 import java.io.IOException;
@@ -27,11 +32,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -49,7 +56,7 @@ import org.slf4j.LoggerFactory;
 @Component(service = KeyRing.class)
 public final class KeyRing {
   private static final Logger LOG = LoggerFactory.getLogger(KeyRing.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   /** These give the 20 and 40 characters of an AWS key ID and secret. */
   private static final int ID_BYTES = 9;
@@ -60,25 +67,26 @@ public final class KeyRing {
    * The result of one refresh. Keys are identified by their IDs.
    *
    * @param undecryptable the active keys that this server's master key cannot decrypt
+   * @param lost the keys that this server has seen, and that have no readable row
    * @param refusal why the {@link StartOptions} cannot be honored
    */
   public record State(
       boolean signaturesRequired,
       Map<String, Credential> usable,
       Set<String> undecryptable,
+      List<StoredKey> lost,
       List<String> problems,
       Optional<String> refusal) {}
 
   private final KeyRows rows;
   private final KeyFolder folder;
+  private final DeploymentStore records;
+  private final SeenKeys seen;
   private final MasterKeyRotation rotation;
   private final StartOptions options;
 
-  /** Orders refreshes and changes, and guards {@link #revoked}. */
+  /** Orders refreshes and changes, and guards {@link #seen}. */
   private final ReentrantLock lock = new ReentrantLock();
-
-  /** The IDs of all keys known to be revoked. The key folder keeps them, to outlast a restore. */
-  private final Set<String> revoked = new TreeSet<>();
 
   /** Null until the first refresh. */
   private volatile @Nullable State state;
@@ -88,19 +96,31 @@ public final class KeyRing {
       BundleContext context,
       @Reference KeyRows rows,
       @Reference RecordSignatures signatures,
-      @Reference KeyFolder folder) {
+      @Reference KeyFolder folder,
+      @Reference DeploymentStore records,
+      @Reference LocalState local) {
     this(
         rows,
         signatures,
         folder,
+        records,
+        local,
         StartOptions.of(
             Boolean.parseBoolean(context.getProperty(SignaturePolicy.NO_AUTH)), System.getenv()));
   }
 
-  KeyRing(KeyRows rows, RecordSignatures signatures, KeyFolder folder, StartOptions options) {
+  KeyRing(
+      KeyRows rows,
+      RecordSignatures signatures,
+      KeyFolder folder,
+      DeploymentStore records,
+      LocalState local,
+      StartOptions options) {
     this.rows = rows;
     this.folder = folder;
     this.options = options;
+    this.records = records;
+    seen = new SeenKeys(local);
     rotation = new MasterKeyRotation(rows, signatures, folder);
   }
 
@@ -220,11 +240,23 @@ public final class KeyRing {
 
   /** Adds to the IDs that the next refresh treats as revoked, and returns them all. */
   Set<String> addRevoked(Set<String> ids) {
-    return locked(
-        deadline -> {
-          revoked.addAll(ids);
-          return Set.copyOf(revoked);
-        });
+    records.remember(ids.stream().map(Withdrawal::ofKey).toList());
+    return revoked();
+  }
+
+  private Set<String> revoked() {
+    return records.withdrawn().stream()
+        .filter(each -> each.kind() == Withdrawal.Kind.KEY)
+        .map(Withdrawal::id)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private boolean isRevoked(StoredKey key) {
+    return records.withdrawn().contains(Withdrawal.ofKey(key.id()));
+  }
+
+  DeploymentStore records() {
+    return records;
   }
 
   KeyFolder folder() {
@@ -236,16 +268,17 @@ public final class KeyRing {
    * Idempotent.
    */
   public Optional<StoredKey> revoke(String nameOrId) {
-    return locked(
-        deadline -> {
-          Optional<StoredKey> found =
-              load(deadline).stream()
-                  .filter(key -> key.name().equals(nameOrId) || key.id().equals(nameOrId))
-                  .findFirst()
-                  .map(key -> key.withSecret(Bytes.EMPTY));
-          found.ifPresent(key -> store(key, deadline));
-          return found;
-        });
+    Predicate<StoredKey> named = key -> key.name().equals(nameOrId) || key.id().equals(nameOrId);
+    List<StoredKey> found =
+        locked(
+            deadline -> {
+              List<StoredKey> stored = load(deadline).stream().filter(named).toList();
+              stored.forEach(key -> store(key.withSecret(Bytes.EMPTY), deadline));
+              // A key whose row is lost or damaged could come back.
+              return Stream.concat(stored.stream(), seen.active().stream().filter(named)).toList();
+            });
+    found.forEach(key -> records.withdraw(Withdrawal.ofKey(key.id())));
+    return found.stream().findFirst().map(key -> key.withSecret(Bytes.EMPTY));
   }
 
   /**
@@ -268,7 +301,7 @@ public final class KeyRing {
   }
 
   private List<StoredKey> active(List<StoredKey> keys) {
-    return keys.stream().filter(key -> !revoked.contains(key.id())).toList();
+    return keys.stream().filter(key -> !isRevoked(key)).toList();
   }
 
   private void store(StoredKey key, Deadline deadline) {
@@ -297,10 +330,14 @@ public final class KeyRing {
     List<VersionedRow> stored = rows.list(deadline);
     List<String> problems = new ArrayList<>();
     List<StoredKey> keys = KeyRows.decodeReadable(stored, problems);
-    keys.stream().filter(StoredKey::isRevoked).forEach(key -> revoked.add(key.id()));
+    if (!isLoaded()) {
+      // A new server must know the revocations before it trusts a row.
+      records.refresh();
+    }
+    addRevoked(
+        keys.stream().filter(StoredKey::isRevoked).map(StoredKey::id).collect(Collectors.toSet()));
     // A store that has lost its keys must not open the server to unsigned requests.
-    boolean keysSeen = !stored.isEmpty() || (state != null && state.signaturesRequired());
-    boolean required = syncFolder(keysSeen, problems);
+    boolean required = !stored.isEmpty() || seen.any();
     Optional<String> refusal = Optional.empty();
     Optional<Credential> missing =
         options.supplied().filter(own -> isAbsent(own.key(), stored, keys));
@@ -319,7 +356,7 @@ public final class KeyRing {
   /** Revokes the rows that are active despite a revoked ID. Returns whether there were any. */
   private boolean repeatLostRevocations(List<StoredKey> keys, Deadline deadline) {
     List<StoredKey> restored =
-        keys.stream().filter(key -> !key.isRevoked() && revoked.contains(key.id())).toList();
+        keys.stream().filter(key -> !key.isRevoked() && isRevoked(key)).toList();
     for (StoredKey key : restored) {
       rows.put(key.withSecret(Bytes.EMPTY), deadline);
       LOG.warn(
@@ -339,7 +376,7 @@ public final class KeyRing {
   private Optional<String> storeSupplied(Credential own, List<StoredKey> keys, Deadline deadline) {
     StoredKey key = own.key();
     try {
-      key = revoked.contains(key.id()) ? key : key.encrypt(sharedMasterKey(keys), own.secret());
+      key = isRevoked(key) ? key : key.encrypt(sharedMasterKey(keys), own.secret());
     } catch (ServiceException e) {
       return Optional.of("Cannot store the supplied access key. " + e.getMessage());
     }
@@ -354,30 +391,32 @@ public final class KeyRing {
   }
 
   /**
-   * Merges the revoked IDs with those on disk, and returns whether signatures are required. The
-   * file of revoked IDs exists once this server has seen a key, so it requires them after a restart
-   * too. So does a folder that cannot be read.
-   *
-   * @param keysSeen whether the store has keys, or signatures were required before this refresh
+   * Returns the active keys that this server has seen, and that had no row at the last refresh.
+   * Does not block.
    */
-  private boolean syncFolder(boolean keysSeen, List<String> problems) {
-    if (isLoaded() && !keysSeen) {
-      // The first refresh found no file, and there is still nothing to write.
-      return false;
-    }
+  List<StoredKey> lost() {
+    return state != null ? active(state.lost()) : List.of();
+  }
+
+  /** Notes the keys in the local state, and returns those that it has and the store lacks. */
+  private List<StoredKey> compareWithSeen(
+      List<StoredKey> stored, Map<String, Credential> usable, List<String> problems) {
     try {
-      Optional<Set<String>> saved = folder.readRevoked();
-      saved.ifPresent(revoked::addAll);
-      if (keysSeen && !saved.equals(Optional.of(revoked))) {
-        folder.writeRevoked(revoked);
-      }
-      return keysSeen || saved.isPresent();
-    } catch (IOException e) {
-      problems.add(
-          "Cannot read or write "
-              + folder.folder()
-              + ". Check its permissions and the free space.");
-      return true;
+      seen.update(
+          usable.values().stream().filter(Credential::isDecrypted).map(Credential::key).toList(),
+          revoked());
+    } catch (AdminException e) {
+      problems.add(Throwables.message(e));
+    }
+    Set<String> ids = stored.stream().map(StoredKey::id).collect(Collectors.toSet());
+    return seen.active().stream().filter(key -> !ids.contains(key.id())).toList();
+  }
+
+  /** Stores a lost key again, unless it is back or revoked. Fails if another key has its name. */
+  void restore(StoredKey key, String secret) {
+    refresh();
+    if (lost().stream().anyMatch(each -> each.id().equals(key.id()))) {
+      add(key, secret);
     }
   }
 
@@ -387,7 +426,7 @@ public final class KeyRing {
     Map<String, Credential> usable = new HashMap<>();
     Set<String> undecryptable = new HashSet<>();
     for (StoredKey key : keys) {
-      if (revoked.contains(key.id())) {
+      if (isRevoked(key)) {
         if (!isLoaded() && options.origin(key).isPresent()) {
           LOG.warn("The supplied access key {} was revoked, and stays revoked.", key.id());
         }
@@ -407,11 +446,12 @@ public final class KeyRing {
         problems.add(KeyFolder.cannotDecrypt(key, e));
       }
     }
+    List<StoredKey> lost = required ? compareWithSeen(keys, usable, problems) : List.of();
     masterKeyProblem(usable).ifPresent(problems::add);
     Optional<String> conflict = refusal.or(() -> options.conflict(required, usable));
     conflict.ifPresent(problems::add);
     problems.stream().filter(problem -> !problems().contains(problem)).forEach(LOG::error);
-    state = new State(required, usable, undecryptable, List.copyOf(problems), conflict);
+    state = new State(required, usable, undecryptable, lost, List.copyOf(problems), conflict);
   }
 
   private <T> T locked(Function<Deadline, T> action) {

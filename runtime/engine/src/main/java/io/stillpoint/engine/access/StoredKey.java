@@ -77,23 +77,25 @@ public record StoredKey(
   }
 
   private static RecordCodec<StoredKey> codec(String name, long revision) {
+    return RecordCodec.json("access key", layout(name, revision));
+  }
+
+  static Layout<StoredKey> layout(String name, long revision) {
     Layout<Grant> grant =
         fields ->
             new Grant(
                 name,
                 fields.required("role", enumOf(Role.class), Grant::role),
                 fields.required("tables", listOf(TEXT), Grant::tablePatterns));
-    return RecordCodec.json(
-        "access key",
-        fields -> {
-          fields.format("format", FORMAT);
-          return new StoredKey(
-              fields.required("id", TEXT, StoredKey::id),
-              fields.required("account", TEXT, StoredKey::account),
-              fields.inline(grant, StoredKey::grant),
-              fields.required("created", EPOCH_SECONDS, StoredKey::created),
-              fields.required("secret", HEX, StoredKey::encryptedSecret),
-              revision);
-        });
+    return fields -> {
+      fields.format("format", FORMAT);
+      return new StoredKey(
+          fields.required("id", TEXT, StoredKey::id),
+          fields.required("account", TEXT, StoredKey::account),
+          fields.inline(grant, StoredKey::grant),
+          fields.required("created", EPOCH_SECONDS, StoredKey::created),
+          fields.required("secret", HEX, StoredKey::encryptedSecret),
+          revision);
+    };
   }
 }

@@ -35,15 +35,6 @@ public interface AccessKeys {
   }
 
   /**
-   * A stored record that names an endpoint, a secret reference or a local path, and on which this
-   * server does not act, because its master key has not signed it.
-   *
-   * @param code identifies exactly this content
-   * @param content what the record names, as JSON
-   */
-  record Unconfirmed(String code, String record, String content) {}
-
-  /**
    * Creates a key with the attributes that {@link Summary} describes. From then on, every request
    * must be signed.
    */
@@ -62,10 +53,4 @@ public interface AccessKeys {
    * @return what remains for the operator to do
    */
   String rotateMasterKey();
-
-  /** Lists the records that wait for an operator's confirmation. */
-  List<Unconfirmed> listUnconfirmed();
-
-  /** Signs the records with these codes. If a code is unknown, signs none. */
-  void confirm(List<String> codes);
 }

@@ -44,9 +44,6 @@ public interface Deployment {
   String rollOut(
       Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar);
 
-  /** Replaces the record in the metadata store with this server's copy, and ends any rollout. */
-  void repair();
-
   /** Completes once this server has tried to catch up, whatever the result. Does not block. */
   CompletionStage<Void> firstPass();
 }

@@ -1,6 +1,10 @@
 package io.stillpoint.engine.rollouts;
 
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.deployment.record.DeploymentFormat.DECLARATION;
+
 import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.codec.RecordCodec;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -12,6 +16,15 @@ import java.util.Map;
  */
 record AppliedState(Map<String, Declaration> applied, Map<String, Declaration> originals) {
   static final AppliedState EMPTY = new AppliedState(Map.of(), Map.of());
+
+  static final RecordCodec<AppliedState> CODEC =
+      RecordCodec.checksummed(
+          "applied declarations",
+          1,
+          fields ->
+              new AppliedState(
+                  fields.required("applied", mapOf(DECLARATION), AppliedState::applied),
+                  fields.required("originals", mapOf(DECLARATION), AppliedState::originals)));
 
   AppliedState withApplied(Declaration declaration) {
     return new AppliedState(with(applied, declaration), originals);

@@ -11,6 +11,8 @@ import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.record.Revision;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;
 import io.stillpoint.engine.time.Scheduler;
@@ -29,6 +31,7 @@ import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 import org.apache.felix.hc.api.ResultLog;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -73,11 +76,15 @@ public final class DeploymentService implements Deployment, HealthCheck {
   /** The last rollout whose job is known to exist. */
   private volatile String queued = "";
 
+  /** The count of the record's repairs at which the jars were last published. */
+  private volatile long republished;
+
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable DeploymentTarget target;
 
   @Activate
   public DeploymentService(
+      BundleContext context,
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
@@ -86,7 +93,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
-    JarRepository jars = new JarRepository(metadata, store.folder().resolve("jars"));
+    JarRepository jars = JarRepository.of(context, metadata);
     reconciler =
         new Reconciler(backends.clock(), metadata, servers, store, jars, this::requireTarget);
     jobs = new RolloutJobs(backends.clock(), metadata, servers, store, jars);
@@ -134,6 +141,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
       if (current && reconciler.failures().isEmpty()) {
         caughtUp = true;
       }
+      republishAfterRepair();
       // The server that began the rollout may have died before it added the job.
       store.known().content().active().ifPresent(rollout -> enqueue(rollout.id()));
     } catch (StorageException | ServiceException | AdminException e) {
@@ -141,6 +149,16 @@ public final class DeploymentService implements Deployment, HealthCheck {
     } finally {
       firstPass.complete(null);
       reconciling.set(false);
+    }
+  }
+
+  /** A restore that has taken the record's latest revisions has also taken their jars and jobs. */
+  private void republishAfterRepair() {
+    long repairs = store.repairs();
+    if (repairs != republished && store.refusal().isEmpty()) {
+      queued = "";
+      reconciler.publishJars();
+      republished = repairs;
     }
   }
 
@@ -209,16 +227,6 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   @Override
-  public void repair() {
-    AdminErrors.translate(
-        "health:check",
-        () -> {
-          reconciler.republish();
-          return store.known();
-        });
-  }
-
-  @Override
   public CompletionStage<Void> firstPass() {
     return firstPass.minimalCompletionStage();
   }
@@ -234,6 +242,12 @@ public final class DeploymentService implements Deployment, HealthCheck {
         .ifPresent(
             refusal ->
                 log.add(new ResultLog.Entry(hasCopy ? Result.Status.WARN : behind, refusal)));
+    if (store.hasVersionSetAside()) {
+      log.add(
+          new ResultLog.Entry(
+              Result.Status.WARN,
+              "Another version of the deployment record is not in effect. Run recover."));
+    }
     if (hasCopy && !store.isReachable()) {
       log.add(
           new ResultLog.Entry(

@@ -17,9 +17,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.osgi.framework.BundleContext;
 
 /**
  * Keeps the jars of plugins by digest: in parts in the metadata store, and whole in a local folder.
@@ -35,6 +37,12 @@ record JarRepository(Metadata metadata, Path folder) {
   private static final MetadataCollection PARTS = MetadataCollection.JAR_PARTS;
   private static final int PART_BYTES = 256 << 10;
   private static final int MAX_PARTS = 1_024;
+
+  static JarRepository of(BundleContext context, Metadata metadata) {
+    String data = Objects.toString(context.getProperty("stillpoint.data"), "stillpoint-data");
+    return new JarRepository(
+        metadata, Path.of(data, "data", "deployment", "jars").toAbsolutePath());
+  }
 
   /** Returns the digest of a declaration's jar, if it has one. */
   static Optional<String> digestOf(Declaration declaration) {
@@ -77,6 +85,30 @@ record JarRepository(Metadata metadata, Path folder) {
     }
   }
 
+  /** Returns whether this server has a jar that is missing or altered in the metadata store. */
+  boolean canRepair(String digest) {
+    if (Files.notExists(file(digest))) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file(digest))) {
+      int part = 0;
+      Bytes bytes;
+      do {
+        bytes = Bytes.wrap(in.readNBytes(PART_BYTES));
+        if (!bytes.equals(readPart(digest, part++))) {
+          return true;
+        }
+      } while (bytes.length() == PART_BYTES);
+      return false;
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private Bytes readPart(String digest, int part) {
+    return metadata.get(PARTS, partKey(digest, part)).map(VersionedRow::value).orElse(Bytes.EMPTY);
+  }
+
   /** Returns the local file of a jar, which it first fetches if necessary. */
   Path fetch(String digest) {
     try {
@@ -84,7 +116,7 @@ record JarRepository(Metadata metadata, Path folder) {
         throw new AdminException(
             "The jar with the SHA-256 "
                 + digest
-                + " is incomplete or altered in the metadata store. Install it again, or run deployment:repair on a server that has it.");
+                + " is incomplete or altered in the metadata store. Install it again, or run recover on a server that has it.");
       }
       return file(digest);
     } catch (IOException e) {
@@ -98,11 +130,7 @@ record JarRepository(Metadata metadata, Path folder) {
       int part = 0;
       Bytes bytes;
       do {
-        bytes =
-            metadata
-                .get(PARTS, partKey(digest, part++))
-                .map(VersionedRow::value)
-                .orElse(Bytes.EMPTY);
+        bytes = readPart(digest, part++);
         out.write(bytes.array());
       } while (bytes.length() == PART_BYTES && part < MAX_PARTS);
     }

@@ -6,6 +6,9 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.record.DeploymentRecord;
+import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.record.Withdrawal;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -52,7 +56,7 @@ public final class OperatorAdmin implements Operators {
     update(
         record -> {
           store.requireServersCanFollow();
-          if (digestOf(record, name).isPresent()) {
+          if (digestsOf(record, name).findAny().isPresent()) {
             throw new AdminException(
                 "The operator '"
                     + name
@@ -65,15 +69,18 @@ public final class OperatorAdmin implements Operators {
 
   @Override
   public void revoke(String name) {
-    update(
-        record ->
-            record.withRevoked(
-                Set.of(
-                    digestOf(record, name)
-                        .orElseThrow(
-                            () ->
-                                new AdminException(
-                                    "There is no operator '" + name + "'; see operator:list.")))));
+    if (!AdminErrors.translate(STATUS_COMMAND, () -> tryRevoke(name))) {
+      throw new AdminException("There is no operator '" + name + "'; see operator:list.");
+    }
+  }
+
+  /** After a restore, one name can have a token in each version of the record. */
+  private boolean tryRevoke(String name) {
+    store.refresh();
+    List<String> digests =
+        store.allVersions().stream().flatMap(record -> digestsOf(record, name)).distinct().toList();
+    digests.forEach(digest -> store.withdraw(Withdrawal.ofOperator(digest)));
+    return !digests.isEmpty();
   }
 
   @Override
@@ -100,11 +107,10 @@ public final class OperatorAdmin implements Operators {
     AdminErrors.translate(STATUS_COMMAND, () -> store.update(change));
   }
 
-  private static Optional<String> digestOf(DeploymentRecord record, String name) {
+  private static Stream<String> digestsOf(DeploymentRecord record, String name) {
     return record.operators().entrySet().stream()
         .filter(each -> each.getValue().name().equals(name))
-        .map(Map.Entry::getKey)
-        .findAny();
+        .map(Map.Entry::getKey);
   }
 
   private static String digest(String token) {

@@ -1,9 +1,14 @@
 package io.stillpoint.engine.rollouts;
 
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.enumOf;
+
 import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.record.Rollout;
 import io.stillpoint.server.audit.AuditEvent;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +21,16 @@ import java.util.Set;
  * @param problem empty unless the turn has failed
  */
 record Receipt(String rollout, Rollout.State state, Outcome outcome, Optional<String> problem) {
+  static final RecordCodec<Receipt> CODEC =
+      RecordCodec.json(
+          "rollout receipt",
+          fields ->
+              new Receipt(
+                  fields.required("rollout", TEXT, Receipt::rollout),
+                  fields.required("state", enumOf(Rollout.State.class), Receipt::state),
+                  fields.required("outcome", enumOf(Receipt.Outcome.class), Receipt::outcome),
+                  fields.optionalText("problem", Receipt::problem)));
+
   private static final MetadataCollection COLLECTION = MetadataCollection.RECEIPTS;
   private static final int MAX_PROBLEM_LENGTH = 1_000;
 
@@ -48,7 +63,7 @@ record Receipt(String rollout, Rollout.State state, Outcome outcome, Optional<St
     try {
       return metadata
           .get(COLLECTION, turn.currentServer())
-          .map(row -> DeploymentFormat.RECEIPT.decode(row.value()))
+          .map(row -> CODEC.decode(row.value()))
           .filter(receipt -> receipt.isFor(turn));
     } catch (UnreadableRecordException e) {
       return Optional.empty();
@@ -60,7 +75,7 @@ record Receipt(String rollout, Rollout.State state, Outcome outcome, Optional<St
   }
 
   void store(Metadata metadata, String server) {
-    metadata.put(COLLECTION, server, DeploymentFormat.RECEIPT.encode(this));
+    metadata.put(COLLECTION, server, CODEC.encode(this));
   }
 
   /** Deletes the receipts of all but the given servers. */

@@ -8,6 +8,9 @@ import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.record.DeploymentRecord;
+import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.record.Rollout;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.Throwables;
@@ -84,7 +87,7 @@ final class Reconciler {
     self = servers.id();
     state =
         new LocalFile<>(
-            store.folder().resolve("applied.json"), DeploymentFormat.APPLIED, AppliedState.EMPTY);
+            jars.folder().resolveSibling("applied.json"), AppliedState.CODEC, AppliedState.EMPTY);
   }
 
   /** Does not block. */
@@ -269,9 +272,8 @@ final class Reconciler {
     }
   }
 
-  /** Stores the local copies again. */
-  synchronized void republish() {
-    store.republish();
+  /** Stores the local copies of the jars again. */
+  synchronized void publishJars() {
     JarRepository.digests(store.known().content().needed()).forEach(jars::publish);
   }
 

@@ -2,9 +2,12 @@ package io.stillpoint.engine.access;
 
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.TestDeployment;
 import io.stillpoint.engine.deployment.masterkey.KeyFolder;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.record.RecordEvidence;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +30,25 @@ public final class TestKeys {
   }
 
   static KeyRing ring(TestDeployment deployment, KeyFolder folder, StartOptions options) {
-    return new KeyRing(rows(deployment), signatures(deployment, folder), folder, options);
+    LocalState state = LocalState.in(folder.folder());
+    RecordSignatures signatures = signatures(deployment, folder);
+    DeploymentStore records =
+        new DeploymentStore(
+            deployment.metadata, deployment.identities, deployment.servers, signatures, state);
+    return new KeyRing(rows(deployment), signatures, folder, records, state, options);
+  }
+
+  /** Returns the deployment record of a ring's server. */
+  public static DeploymentStore records(KeyRing ring) {
+    return ring.records();
+  }
+
+  public static RecordEvidence evidence(KeyRing ring) {
+    return new RecordEvidence(ring.records(), ring.folder());
+  }
+
+  public static KeyFindings findings(TestDeployment deployment, KeyRing ring) {
+    return new KeyFindings(ring, rows(deployment), ring.folder());
   }
 
   /** Returns a signer that uses a ring's master key. */

@@ -5,8 +5,8 @@ import java.util.List;
 
 /** Mutants that make a server accept a deployment record that does not descend from its own. */
 final class DeploymentMutants {
-  private static final String REVISION = "rollouts/Revision.java";
-  private static final String TEST = "io.stillpoint.engine.rollouts.DeploymentRecordTest#";
+  private static final String REVISION = "deployment/record/Revision.java";
+  private static final String TEST = "io.stillpoint.engine.deployment.record.DeploymentRecordTest#";
 
   private DeploymentMutants() {}
 
@@ -14,13 +14,13 @@ final class DeploymentMutants {
     return List.of(
         Mutant.ofEngine(
                 "accepts a forked deployment record",
-                TEST + "refusesForkUntilItIsRepaired",
+                TEST + "refusesForkUntilItIsJoined",
                 "OPS-19/fork")
-            .edit(REVISION, "&& !forked", ""),
+            .edit(REVISION, "ancestors.containsKey(other.id)", "number > other.number"),
         Mutant.ofEngine(
                 "accepts a deployment record without a revocation",
-                TEST + "refusesEvenRepairThatForgetsRevocation",
+                TEST + "refusesDistantRevisionThatForgetsRevocation",
                 "OPS-20/revocation")
-            .edit(REVISION, "&& content.revoked().containsAll(known.content.revoked())", ""));
+            .edit(REVISION, "&& content.withdrawn().containsAll(known.content.withdrawn())", ""));
   }
 }

@@ -2,6 +2,7 @@ package io.stillpoint.launcher.data;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.support.config.StateFile;
 import io.stillpoint.support.lifecycle.TemporaryFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -233,10 +234,12 @@ public final class DataFolder implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether a folder's server has or had access keys. It then keeps a list of revoked ones.
-   */
+  /** Returns whether a folder's server has or had access keys, or its state is unreadable. */
   public static boolean hasSeenKeys(Path root) {
-    return Files.exists(root.resolve("keys/revoked"));
+    try {
+      return new StateFile(root).read().containsKey("keys");
+    } catch (IOException e) {
+      return true;
+    }
   }
 }

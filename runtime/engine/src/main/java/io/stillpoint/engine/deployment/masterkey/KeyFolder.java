@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -25,14 +24,12 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Manages {@code keys/} in the data folder, which holds what must not be in a database or be
- * restored with one: the generated master key, and the IDs of revoked keys. The second file exists,
- * even if empty, once this server has seen an access key.
+ * restored with one: the generated master key.
  */
 @Component(service = KeyFolder.class)
 public final class KeyFolder {
   private static final String MASTER_KEY = "master.key";
   public static final String NEW_MASTER_KEY = "master.key.new";
-  private static final String REVOKED = "revoked";
 
   private final Path folder;
   private final SettingsSource settings;
@@ -93,7 +90,7 @@ public final class KeyFolder {
   }
 
   /** Returns whether the master key or, in a rotation, the new one has made a signature. */
-  boolean hasSigned(StoredSignature signature) {
+  public boolean hasSigned(StoredSignature signature) {
     try {
       // First, because the end of a rotation renames the new key.
       if (newMasterKey().filter(next -> next.hasSigned(signature)).isPresent()) {
@@ -145,18 +142,6 @@ public final class KeyFolder {
     if (settings.current().masterKey().isEmpty() && Files.notExists(folder.resolve(MASTER_KEY))) {
       write(MASTER_KEY, List.of(MasterKey.generate()));
     }
-  }
-
-  /** Returns the revoked IDs, or empty if this server has never seen an access key. */
-  public Optional<Set<String>> readRevoked() throws IOException {
-    Path file = folder.resolve(REVOKED);
-    return Files.notExists(file)
-        ? Optional.empty()
-        : Optional.of(Set.copyOf(Files.readAllLines(file)));
-  }
-
-  public void writeRevoked(Set<String> ids) throws IOException {
-    write(REVOKED, ids);
   }
 
   /** Replaces a file atomically and durably. Only its owner can read it. */

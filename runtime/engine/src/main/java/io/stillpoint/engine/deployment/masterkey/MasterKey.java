@@ -54,7 +54,7 @@ public final class MasterKey {
     }
   }
 
-  StoredSignature sign(StoredSignature signature) {
+  public StoredSignature sign(StoredSignature signature) {
     // A derived key, so that no key serves two algorithms.
     byte[] key = hmac(aes.getEncoded(), Bytes.utf8("record signature"));
     return signature.withMac(Bytes.wrap(hmac(key, signature.signedData())).hex());

@@ -24,7 +24,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = {RecordSigner.class, RecordSignatures.class})
 public final class RecordSignatures implements RecordSigner {
   private static final String OTHER_KEY =
-      "is not signed with this server's master key. Give every server the same keys/master.key or masterKey setting. If that key is lost, run masterkey:confirm.";
+      "is not signed with this server's master key. Give every server the same keys/master.key or masterKey setting. If that key is lost, run recover.";
 
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -90,12 +90,11 @@ public final class RecordSignatures implements RecordSigner {
     StoredSignature signature = rows.find(record.key()).orElse(null);
     String problem;
     if (signature == null) {
-      problem = "is not signed with the master key. Examine it with masterkey:confirm.";
+      problem = "is not signed with the master key. Run recover.";
     } else if (!folder.hasSigned(signature)) {
       problem = OTHER_KEY;
     } else if (!signature.digest().equals(record.digest())) {
-      problem =
-          "was changed in the database after it was signed. Examine it with masterkey:confirm.";
+      problem = "was changed in the database after it was signed. Run recover.";
     } else {
       return Optional.empty();
     }

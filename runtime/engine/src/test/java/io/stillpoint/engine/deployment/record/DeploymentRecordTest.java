@@ -1,11 +1,10 @@
-package io.stillpoint.engine.rollouts;
+package io.stillpoint.engine.deployment.record;
 
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 import static io.stillpoint.engine.codec.Golden.day;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
@@ -37,24 +36,29 @@ class DeploymentRecordTest {
     DeploymentRecord content =
         DeploymentRecord.EMPTY
             .with(ROLLOUT)
-            .withRevoked(Set.of("cd"))
+            .withTrigger("trigger-1", "{}")
+            .without(Set.of(Withdrawal.ofOperator("cd")))
             .withOperator("ef", new Operators.Operator("ada", Set.of(Permission.VIEW), day(2)));
     assertSameBytes(
         "deployment-record.json",
-        new Revision(2, "b", List.of("a"), content),
+        new Revision(2, "b", Map.of("a", 1L), content),
         DeploymentFormat.REVISION);
     assertSameBytes(
-        "rollout-receipt.json", Receipt.failed(ROLLOUT, "No."), DeploymentFormat.RECEIPT);
+        "deployment-record-copy.json",
+        new LocalCopy(
+            "d",
+            new Revision(1, "a", Map.of(), DeploymentRecord.EMPTY),
+            Set.of(Withdrawal.ofKey("SP1")),
+            List.of()),
+        DeploymentFormat.COPY);
     assertSameBytes(
-        "applied-declarations.json",
-        AppliedState.EMPTY
-            .withApplied(new Declaration.Instance("main", "com.acme", Map.of("host", "db")))
-            .withOriginal(new Declaration.Settings("stillpoint", Map.of())),
-        DeploymentFormat.APPLIED);
+        "deployment-record-evidence.json",
+        new RecordEvidence.Signed("{}", "ab"),
+        RecordEvidence.Signed.CODEC);
   }
 
   @Test
-  void refusesForkUntilItIsRepaired() {
+  void refusesForkUntilItIsJoined() {
     DeploymentRecord content = DeploymentRecord.EMPTY;
     Revision restored = Revision.NONE.next(content);
     Revision known = restored.next(content);
@@ -62,14 +66,19 @@ class DeploymentRecordTest {
     assertTrue(known.follows(Revision.NONE));
     assertFalse(restored.follows(known));
     assertFalse(restored.next(content).next(content).follows(known), "[OPS-19/fork]");
-    assertFalse(Revision.repaired(1, content).follows(known));
-    assertTrue(Revision.repaired(3, content).next(content).follows(known));
+    assertTrue(
+        Revision.childOf(List.of(restored.next(content), known), content)
+            .next(content)
+            .follows(known));
   }
 
   @Test
   @Tag("OPS-20")
-  void refusesEvenRepairThatForgetsRevocation() {
-    Revision known = Revision.NONE.next(DeploymentRecord.EMPTY.withRevoked(Set.of("cd")));
-    assertFalse(Revision.repaired(9, DeploymentRecord.EMPTY).follows(known), "[OPS-20/revocation]");
+  void refusesDistantRevisionThatForgetsRevocation() {
+    Revision known =
+        Revision.NONE.next(DeploymentRecord.EMPTY.without(Set.of(Withdrawal.ofOperator("cd"))));
+    assertFalse(
+        new Revision(999, "z", Map.of(), DeploymentRecord.EMPTY).follows(known),
+        "[OPS-20/revocation]");
   }
 }

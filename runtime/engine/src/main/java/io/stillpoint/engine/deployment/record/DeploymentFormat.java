@@ -1,4 +1,4 @@
-package io.stillpoint.engine.rollouts;
+package io.stillpoint.engine.deployment.record;
 
 import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
@@ -24,7 +24,7 @@ import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 
 /** Declares how this package's records are stored. */
-final class DeploymentFormat {
+public final class DeploymentFormat {
   private static final Layout<Plugin> PLUGIN =
       fields ->
           new Plugin(
@@ -52,7 +52,7 @@ final class DeploymentFormat {
     SETTINGS
   }
 
-  private static final FieldType<Declaration> DECLARATION = objectOf(DeploymentFormat::declaration);
+  public static final FieldType<Declaration> DECLARATION = objectOf(DeploymentFormat::declaration);
 
   private static final Layout<Terms> TERMS =
       fields ->
@@ -81,6 +81,12 @@ final class DeploymentFormat {
                   "permissions", setOf(enumOf(Permission.class)), Operator::permissions),
               fields.required("created", ISO_TIME, Operator::created));
 
+  private static final FieldType<Withdrawal> WITHDRAWAL =
+      TEXT.as(
+          "a withdrawal",
+          text -> Withdrawal.parse(text).orElseThrow(IllegalArgumentException::new),
+          Withdrawal::toString);
+
   private static final Layout<DeploymentRecord> CONTENT =
       fields ->
           new DeploymentRecord(
@@ -88,38 +94,32 @@ final class DeploymentFormat {
               fields.required("previous", mapOf(DECLARATION), DeploymentRecord::previous),
               fields.required("rollouts", listOf(objectOf(ROLLOUT)), DeploymentRecord::rollouts),
               fields.required("operators", mapOf(objectOf(OPERATOR)), DeploymentRecord::operators),
-              fields.required("revoked", setOf(TEXT), DeploymentRecord::revoked));
+              fields.required("triggers", mapOf(TEXT), DeploymentRecord::triggers),
+              fields.required("withdrawn", setOf(WITHDRAWAL), DeploymentRecord::withdrawn));
+
+  private static final Layout<Revision> REVISION_LAYOUT =
+      fields -> {
+        fields.format("format", 3);
+        return new Revision(
+            fields.required("revision", LONG, Revision::number),
+            fields.required("id", TEXT, Revision::id),
+            fields.required("ancestors", mapOf(LONG), Revision::ancestors),
+            fields.inline(CONTENT, Revision::content));
+      };
 
   static final RecordCodec<Revision> REVISION =
-      RecordCodec.json(
-          "deployment record",
-          fields -> {
-            fields.format("format", 2);
-            return new Revision(
-                fields.required("revision", LONG, Revision::number),
-                fields.required("id", TEXT, Revision::id),
-                fields.required("ancestors", listOf(TEXT), Revision::ancestors),
-                fields.inline(CONTENT, Revision::content));
-          });
+      RecordCodec.json("deployment record", REVISION_LAYOUT);
 
-  static final RecordCodec<AppliedState> APPLIED =
-      RecordCodec.checksummed(
-          "applied declarations",
-          1,
-          fields ->
-              new AppliedState(
-                  fields.required("applied", mapOf(DECLARATION), AppliedState::applied),
-                  fields.required("originals", mapOf(DECLARATION), AppliedState::originals)));
-
-  static final RecordCodec<Receipt> RECEIPT =
+  static final RecordCodec<LocalCopy> COPY =
       RecordCodec.json(
-          "rollout receipt",
+          "copy of the deployment record",
           fields ->
-              new Receipt(
-                  fields.required("rollout", TEXT, Receipt::rollout),
-                  fields.required("state", enumOf(Rollout.State.class), Receipt::state),
-                  fields.required("outcome", enumOf(Receipt.Outcome.class), Receipt::outcome),
-                  fields.optionalText("problem", Receipt::problem)));
+              new LocalCopy(
+                  fields.required("deployment", TEXT, LocalCopy::deployment),
+                  fields.required("revision", objectOf(REVISION_LAYOUT), LocalCopy::revision),
+                  fields.required("withdrawn", setOf(WITHDRAWAL), LocalCopy::withdrawn),
+                  fields.required(
+                      "setAside", listOf(objectOf(REVISION_LAYOUT)), LocalCopy::setAside)));
 
   private DeploymentFormat() {}
 

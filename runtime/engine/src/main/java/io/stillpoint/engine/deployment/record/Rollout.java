@@ -1,4 +1,4 @@
-package io.stillpoint.engine.rollouts;
+package io.stillpoint.engine.deployment.record;
 
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.DeploymentTarget;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *     the change or, while reverting, to undo it
  * @param problem what has failed, or empty
  */
-record Rollout(
+public record Rollout(
     String id,
     Declaration change,
     Declaration replaced,
@@ -30,7 +30,7 @@ record Rollout(
     Optional<String> problem) {
 
   /** The names are stored. */
-  enum State implements JobState {
+  public enum State implements JobState {
     APPLYING,
     REVERTING,
     COMPLETED,
@@ -46,43 +46,43 @@ record Rollout(
     }
   }
 
-  boolean isActive() {
+  public boolean isActive() {
     return !state.stage().isFinished();
   }
 
   /** Returns the server for which an active rollout waits. */
-  String currentServer() {
+  public String currentServer() {
     return servers.get(servers.size() - 1);
   }
 
   /** Returns whether a server should run the change while the rollout is active. */
-  boolean appliesTo(String server) {
+  public boolean appliesTo(String server) {
     return servers.contains(server) && (state == State.APPLYING || !currentServer().equals(server));
   }
 
-  Rollout passTo(String server) {
+  public Rollout passTo(String server) {
     return with(
         state, Stream.concat(servers.stream(), Stream.of(server)).toList(), Optional.empty());
   }
 
   /** Returns whether a server that has applied the change cannot or must not return. */
-  boolean isForwardOnly() {
+  public boolean isForwardOnly() {
     return terms.schemaUpgrade() || terms.occasion() == DeploymentTarget.Occasion.WITHDRAWAL;
   }
 
-  boolean isRevertible() {
+  public boolean isRevertible() {
     return state == State.APPLYING && !isForwardOnly();
   }
 
-  Rollout withProblem(String reason) {
+  public Rollout withProblem(String reason) {
     return with(state, servers, Optional.of(reason));
   }
 
-  Rollout complete() {
+  public Rollout complete() {
     return with(State.COMPLETED, servers, Optional.empty());
   }
 
-  Rollout revert(String reason) {
+  public Rollout revert(String reason) {
     return with(State.REVERTING, servers, Optional.of(reason));
   }
 
@@ -90,12 +90,12 @@ record Rollout(
    * Returns the turn to the server before. The note says why this one has not reverted, or is
    * empty.
    */
-  Rollout passBack(Optional<String> note) {
+  public Rollout passBack(Optional<String> note) {
     return with(
         servers.size() == 1 ? State.FAILED : state, servers.subList(0, servers.size() - 1), note);
   }
 
-  Rollout abandon(String reason) {
+  public Rollout abandon(String reason) {
     return with(State.FAILED, List.of(), Optional.of(reason));
   }
 

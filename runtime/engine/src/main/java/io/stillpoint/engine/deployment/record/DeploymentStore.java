@@ -1,0 +1,437 @@
+package io.stillpoint.engine.deployment.record;
+
+import io.stillpoint.api.error.StorageException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.LocalState;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.ServerRegistry;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.record.RecordRows.Stored;
+import io.stillpoint.engine.deployment.record.Refusal.Cause;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
+import io.stillpoint.support.concurrent.Retry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and changes the {@link DeploymentRecord} (OPS-22). The server acts only on its local copy.
+ * Each read compares the two: the server follows a signed descendant of its copy, replaces an
+ * ancestor with its copy, and refuses anything else. {@link Withdrawal}s pass both ways regardless.
+ *
+ * <p>Methods that use the metadata store block. They fail as {@link Metadata} does, or with {@link
+ * AdminException} if the stored record is refused. Thread-safe.
+ */
+@Component(service = DeploymentStore.class)
+public final class DeploymentStore {
+  private static final Logger LOG = LoggerFactory.getLogger(DeploymentStore.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_ATTEMPTS = 10;
+  private static final Retry RETRY = Retry.onResult().atMost(MAX_ATTEMPTS);
+
+  private final InstanceIdentities identities;
+  private final ServerRegistry servers;
+  private final RecordSignatures signatures;
+  private final LocalState state;
+  private final RecordRows rows;
+
+  /**
+   * Changed under its own lock, which unlike this object's is never held during a database call.
+   */
+  private final LocalState.Section<LocalCopy> copy;
+
+  private final AtomicLong repairs = new AtomicLong();
+  private volatile Revision known;
+  private volatile Optional<Refusal> refusal = Optional.empty();
+  private volatile boolean reachable = true;
+
+  @Activate
+  public DeploymentStore(
+      @Reference Metadata metadata,
+      @Reference InstanceIdentities identities,
+      @Reference ServerRegistry servers,
+      @Reference RecordSignatures signatures,
+      @Reference LocalState state) {
+    this.identities = identities;
+    this.servers = servers;
+    this.signatures = signatures;
+    this.state = state;
+    rows = new RecordRows(metadata, signatures);
+    copy = state.section("record", DeploymentFormat.COPY, LocalCopy.EMPTY);
+    known = copy.get().effective();
+    signatures.register(RecordRows.KIND, () -> rows.read().sensitive().stream().toList());
+  }
+
+  /** Returns the local copy, without all that is withdrawn. Does not block. */
+  public Revision known() {
+    return known;
+  }
+
+  /** Returns every withdrawal that this server has heard of. Does not block. */
+  public Set<Withdrawal> withdrawn() {
+    return copy.get().withdrawn();
+  }
+
+  /**
+   * Returns the local copy and the versions that this server does not act on, because another
+   * server may. They can be forged, so use them only to find what to withdraw. Does not block.
+   */
+  public List<DeploymentRecord> allVersions() {
+    List<Revision> all = new ArrayList<>(copy.get().setAside());
+    all.add(known);
+    refusal.flatMap(refused -> refused.stored().revision()).ifPresent(all::add);
+    return all.stream().map(revision -> revision.content().without(withdrawn())).toList();
+  }
+
+  /** Returns why the stored record was refused when it was last read. Does not block. */
+  public Optional<String> refusal() {
+    return refusal.map(Refusal::message);
+  }
+
+  /**
+   * Returns whether a version that is not in the metadata store waits for {@code recover}. Does not
+   * block.
+   */
+  public boolean hasVersionSetAside() {
+    return !copy.get().setAside().isEmpty();
+  }
+
+  /** Returns whether the last attempt to read the record succeeded. Does not block. */
+  public boolean isReachable() {
+    return reachable;
+  }
+
+  /**
+   * Counts this server's attempts to repair the row. The store may lack the jars and jobs that go
+   * with it.
+   */
+  public long repairs() {
+    return repairs.get();
+  }
+
+  /** Brings the local copy up to date, and returns it. */
+  public synchronized Revision read() {
+    refresh();
+    requireAccepted();
+    return known;
+  }
+
+  /** Like {@link #read}, but does not fail if the stored record is refused. */
+  public synchronized void refresh() {
+    try {
+      shareWithdrawals(catchUp());
+      reachable = true;
+    } catch (StorageException | ServiceException e) {
+      reachable = false;
+      throw e;
+    }
+  }
+
+  /** Like {@link #read}, but leaves any failure to the health check. */
+  public void tryRead() {
+    try {
+      refresh();
+      state.flush();
+    } catch (StorageException | ServiceException | AdminException e) {
+      LOG.debug("Cannot read the deployment record: {}", e.getMessage());
+    }
+  }
+
+  private void requireAccepted() {
+    if (refusal.isPresent()) {
+      throw new AdminException(refusal.get().message());
+    }
+  }
+
+  /**
+   * Refuses a row only if a second read finds it unchanged. This server may have just replaced it,
+   * or another one has, and has deleted its signature.
+   */
+  private Stored catchUp() {
+    Stored stored = rows.read();
+    Optional<Refusal> found = compare(stored);
+    for (int attempt = 1; found.isPresent() && attempt < MAX_ATTEMPTS; attempt++) {
+      Stored again = rows.read();
+      if (again.row().equals(stored.row())) {
+        break;
+      }
+      stored = again;
+      found = compare(stored);
+    }
+    if (found.isPresent() && !found.map(Refusal::message).equals(refusal())) {
+      report(found.get().message());
+    }
+    refusal = found;
+    return stored;
+  }
+
+  /** Lets the later of the row and the local copy prevail. Returns why the row does not. */
+  private Optional<Refusal> compare(Stored stored) {
+    remember(stored.withdrawn());
+    Revision own = copy.get().revision();
+    Revision found = stored.revision().orElse(null);
+    if (found == null) {
+      return Optional.of(
+          new Refusal(
+              Cause.UNTRUSTED, stored, "It is damaged, or from a newer version of the server."));
+    } else if (found.equals(own)) {
+      accept(found);
+      return Optional.empty();
+    } else if (own.follows(found) && !isFromOtherDeployment()) {
+      return Optional.of(overrule(stored, found));
+    }
+    Optional<String> unsigned = stored.sensitive().flatMap(signatures::findProblem);
+    if (unsigned.isPresent()) {
+      return Optional.of(new Refusal(Cause.UNTRUSTED, stored, unsigned.get()));
+    } else if (isFromOtherDeployment() && !found.descendsFrom(own)) {
+      changeCopy(local -> local.leavingDeployment().with(stored.withdrawn()));
+    } else if (!found.follows(own)) {
+      return Optional.of(
+          new Refusal(
+              Cause.DIVERGED,
+              stored,
+              "It was changed after a restore that lost other changes, which this server has."));
+    }
+    accept(found);
+    return Optional.empty();
+  }
+
+  /**
+   * Puts the local copy back in place of an ancestor. The revision stays the same: a new one would
+   * diverge from that of a server that knows still more.
+   */
+  private Refusal overrule(Stored stored, Revision older) {
+    Revision own = copy.get().revision();
+    String reason =
+        "Its revision %d is older than this server's %d: the database was restored or altered."
+            .formatted(older.number(), own.number());
+    if (!own.descendsFrom(older)) {
+      // It is too old to tell an ancestor from a branch with changes of its own.
+      rows.deleteSignature(older);
+      return new Refusal(Cause.OUTDATED, stored, reason);
+    }
+    try {
+      if (rows.tryReplace(stored, own, signatures::sign)) {
+        report("This server has replaced the deployment record with its copy. " + reason);
+      }
+      return new Refusal(Cause.OUTDATED, stored, reason);
+    } catch (StorageException | ServiceException e) {
+      return new Refusal(Cause.OUTDATED, stored, reason + " Cannot replace it: " + e.getMessage());
+    } finally {
+      repairs.incrementAndGet();
+    }
+  }
+
+  private static void report(String message) {
+    LOG.warn("{}", message);
+    new AuditEvent(Actor.SERVER, RecordRows.KIND, RecordRows.KEY, AuditEvent.Result.DENIED)
+        .with("detail", message)
+        .record();
+  }
+
+  /**
+   * Stores the withdrawals that the metadata store lacks, and moves them into the record if it can.
+   */
+  private void shareWithdrawals(Stored stored) {
+    try {
+      if (isFromOtherDeployment()) {
+        return;
+      }
+      Set<Withdrawal> shared = stored.withdrawn();
+      withdrawn().stream()
+          .filter(each -> !shared.contains(each))
+          .sorted()
+          .forEach(rows::addPending);
+      // A first revision would demand one master key of servers that have not needed one so far.
+      if (refusal.isEmpty() && known.exists() && tryChange(stored, copy.get().content())) {
+        stored.pending().forEach(rows::deletePending);
+      }
+    } catch (StorageException | ServiceException e) {
+      LOG.debug("Cannot store the withdrawals now: {}", e.getMessage());
+    }
+  }
+
+  /** Withdraws something on all servers. Needs neither an accepted record nor the master key. */
+  public void withdraw(Withdrawal withdrawal) {
+    rows.addPending(withdrawal);
+    remember(List.of(withdrawal));
+    tryRead();
+  }
+
+  /**
+   * Applies withdrawals on this server. The next read passes them on. Does not use the database.
+   */
+  public void remember(Collection<Withdrawal> withdrawals) {
+    if (!withdrawn().containsAll(withdrawals)) {
+      changeCopy(local -> local.with(withdrawals));
+    }
+  }
+
+  /**
+   * Changes the record, and returns its new content.
+   *
+   * @param change runs again if another server was faster, and may return its argument
+   */
+  public synchronized DeploymentRecord update(UnaryOperator<DeploymentRecord> change) {
+    return RETRY
+        .callUntil(() -> tryUpdate(change), Optional::isPresent)
+        .orElseThrow(() -> contended());
+  }
+
+  private Optional<DeploymentRecord> tryUpdate(UnaryOperator<DeploymentRecord> change) {
+    Stored stored = catchUp();
+    requireAccepted();
+    DeploymentRecord current = copy.get().content();
+    DeploymentRecord next = change.apply(current).without(current.withdrawn());
+    return next.equals(current) || tryChange(stored, next) ? Optional.of(next) : Optional.empty();
+  }
+
+  private boolean tryChange(Stored stored, DeploymentRecord next) {
+    Revision own = copy.get().revision();
+    return next.equals(own.content()) || tryWrite(stored, own.next(next));
+  }
+
+  private boolean tryWrite(Stored stored, Revision next) {
+    if (!rows.tryReplace(stored, next, signatures::sign)) {
+      rows.deleteSignature(next);
+      return false;
+    }
+    accept(next);
+    return true;
+  }
+
+  /**
+   * Fails unless all running servers would accept a change. Creates the master key if there is
+   * none.
+   */
+  public void requireServersCanFollow() {
+    for (ServerRegistry.Report server : servers.running(Deadline.after(TIMEOUT))) {
+      String name = "Server " + server.id() + " on " + server.details().host();
+      if (!server.details().masterKeys().contains(signatures.fingerprint())) {
+        throw new AdminException(
+            name
+                + " lacks this server's master key. Give it the same keys/master.key or masterKey setting, wait 10 s, and repeat the command.");
+      }
+    }
+  }
+
+  /**
+   * Replaces the stored record, even a refused one, with a changed local copy, after the deployment
+   * has got a new ID. Signs with this server's master key, whichever has signed before.
+   */
+  public synchronized void restart(UnaryOperator<DeploymentRecord> change) {
+    Stored stored = rows.read();
+    if (stored.row().isPresent() || known.exists()) {
+      remember(stored.withdrawn());
+      LocalCopy local = copy.get();
+      impose(stored, local.revision().next(change.apply(local.content())));
+    }
+  }
+
+  /** Replaces a refused row with the local copy, unless the row has changed. */
+  synchronized void overwrite(Stored refused) {
+    LocalCopy local = copy.get();
+    impose(refused, known.exists() ? local.revision() : Revision.NONE.next(local.content()));
+  }
+
+  private void impose(Stored replaced, Revision own) {
+    if (!rows.tryReplace(replaced, own, signatures::confirm)) {
+      throw contended();
+    }
+    accept(own);
+    repairs.incrementAndGet();
+    tryRead();
+  }
+
+  /**
+   * Ends a fork with a child of the local copy and another revision.
+   *
+   * @param content computes the child's content from the local copy's
+   */
+  synchronized void join(Revision other, UnaryOperator<DeploymentRecord> content) {
+    Stored stored = catchUp();
+    if (!stored.revision().equals(Optional.of(other))) {
+      requireAccepted();
+    }
+    LocalCopy local = copy.get();
+    DeploymentRecord next = content.apply(local.content()).without(local.withdrawn());
+    if (!tryWrite(stored, Revision.childOf(List.of(local.revision(), other), next))) {
+      throw contended();
+    }
+    repairs.incrementAndGet();
+    tryRead();
+  }
+
+  /** Takes in another server's genuine copy of this deployment's record. */
+  synchronized void consider(LocalCopy witness) {
+    catchUp();
+    remember(witness.withdrawn());
+    if (witness.revision().descendsFrom(copy.get().revision())) {
+      accept(witness.revision());
+    }
+    Revision own = copy.get().revision();
+    Stream.concat(Stream.of(witness.revision()), witness.setAside().stream())
+        .filter(offered -> !offered.equals(own) && !own.follows(offered))
+        .forEach(diverged -> changeCopy(local -> local.settingAside(diverged)));
+    refresh();
+  }
+
+  LocalCopy localCopy() {
+    return copy.get();
+  }
+
+  Optional<Refusal> lastRefusal() {
+    return refusal;
+  }
+
+  String deploymentId() {
+    return identities.clusterId(Deadline.after(TIMEOUT));
+  }
+
+  private boolean isFromOtherDeployment() {
+    return known.exists() && !copy.get().deployment().equals(deploymentId());
+  }
+
+  private void accept(Revision revision) {
+    if (revision.exists()) {
+      String deployment = deploymentId();
+      changeCopy(local -> local.accepting(deployment, revision));
+    }
+  }
+
+  private void changeCopy(UnaryOperator<LocalCopy> change) {
+    synchronized (copy) {
+      LocalCopy next = change.apply(copy.get());
+      if (next.equals(copy.get())) {
+        return;
+      }
+      try {
+        copy.set(next);
+      } catch (AdminException e) {
+        // A full disk must not delay a revocation.
+        LOG.warn("Cannot save the copy of the deployment record; will retry: {}", e.getMessage());
+      }
+      known = next.effective();
+    }
+  }
+
+  private static AdminException contended() {
+    return new AdminException(
+        "Another server is changing the deployment. Nothing was changed; try again.");
+  }
+}

@@ -1,0 +1,154 @@
+package io.stillpoint.engine.deployment.record;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.FindingSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Tells {@code recover} of the versions of the deployment record between which a server cannot
+ * decide.
+ */
+@Component
+public final class RecordFindings implements FindingSource {
+  private static final String STORED = "record/stored";
+
+  private final DeploymentStore store;
+
+  @Activate
+  public RecordFindings(@Reference DeploymentStore store) {
+    this.store = store;
+  }
+
+  @Override
+  public Finding.Area area() {
+    return Finding.Area.DECLARATIONS;
+  }
+
+  @Override
+  public List<Finding> findings() {
+    store.refresh();
+    // How the stored record is settled decides in what the other versions differ.
+    return store
+        .lastRefusal()
+        .map(refusal -> List.of(ofRefusal(refusal)))
+        .orElseGet(() -> store.localCopy().setAside().stream().map(this::ofSetAside).toList());
+  }
+
+  private Finding ofRefusal(Refusal refusal) {
+    String problem = "The deployment record in the metadata store is refused. " + refusal.reason();
+    Optional<Revision> stored = refusal.stored().revision();
+    if (refusal.cause() == Refusal.Cause.DIVERGED) {
+      return ofFork(STORED, problem, stored.orElseThrow());
+    }
+    String effect =
+        store.known().exists()
+            ? "Replaces it with this server's copy, revision " + store.known().number() + "."
+            : "Replaces it with an empty record, because this server has no copy. If another server has one, run recover there instead.";
+    return new Finding(
+        STORED,
+        problem + stored.map(other -> differences(forkWith(other))).orElse(""),
+        List.of(
+            new Remedy(
+                "overwrite", effect, Consent.CHOICE, () -> store.overwrite(refusal.stored()))));
+  }
+
+  private Finding ofSetAside(Revision other) {
+    return ofFork(
+        "record/" + other.id().substring(0, 8),
+        "Another version of the deployment record, from the backup store or from this server's earlier deployment, is not in effect.",
+        other);
+  }
+
+  private Finding ofFork(String subject, String problem, Revision other) {
+    Fork fork = forkWith(other);
+    String both = "Keeps what either version has";
+    List<Remedy> remedies = new ArrayList<>();
+    if (fork.onlyOther().isEmpty()) {
+      remedies.add(
+          join(
+              "merge",
+              "Keeps this server's version, which has all that the other has",
+              Consent.ROUTINE,
+              other,
+              fork,
+              Fork::discardOther));
+    } else {
+      if (fork.hasConflict()) {
+        remedies.add(
+            join(
+                "prefer-own",
+                both + ", and this server's where they conflict",
+                Consent.CHOICE,
+                other,
+                fork,
+                Fork::preferOwn));
+        remedies.add(
+            join(
+                "prefer-other",
+                both + ", and the other's where they conflict",
+                Consent.CHOICE,
+                other,
+                fork,
+                Fork::preferOther));
+      } else {
+        remedies.add(join("merge", both, Consent.CHOICE, other, fork, Fork::preferOwn));
+      }
+      remedies.add(
+          join(
+              "discard-other",
+              "Gives up what only the other version has",
+              Consent.CHOICE,
+              other,
+              fork,
+              Fork::discardOther));
+    }
+    return new Finding(subject, problem + differences(fork), remedies);
+  }
+
+  private Remedy join(
+      String name,
+      String effect,
+      Consent consent,
+      Revision other,
+      Fork shown,
+      Function<Fork, DeploymentRecord> outcome) {
+    UnaryOperator<DeploymentRecord> content =
+        own -> {
+          Fork current = new Fork(own, shown.other());
+          if (!shown.onlyOther().containsAll(current.onlyOther())
+              || (current.hasConflict() && !shown.hasConflict())) {
+            throw new AdminException("The deployment record has changed. Run recover again.");
+          }
+          return outcome.apply(current);
+        };
+    return new Remedy(
+        name,
+        "%s. Ends any rollout. The other version is %s.".formatted(effect, other.id()),
+        consent,
+        () -> store.join(other, content));
+  }
+
+  private Fork forkWith(Revision other) {
+    LocalCopy local = store.localCopy();
+    return new Fork(local.content(), other.content().without(local.withdrawn()));
+  }
+
+  private static String differences(Fork fork) {
+    return Stream.concat(
+            fork.onlyOwn().stream().map(line -> "\nOnly in this server's version: " + line),
+            fork.onlyOther().stream().map(line -> "\nOnly in the other version: " + line))
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,49 @@
+package io.stillpoint.engine.deployment.record;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The end of a credential or a trigger. It is final, so withdrawals from any source and in any
+ * order can simply be added up. It grants nothing, so a server honors it without a signature.
+ *
+ * @param id the digest of an operator's token, an access key ID, or a trigger's ID
+ */
+public record Withdrawal(Kind kind, String id) implements Comparable<Withdrawal> {
+  /** The names are stored. */
+  public enum Kind {
+    OPERATOR,
+    KEY,
+    TRIGGER
+  }
+
+  public static Withdrawal ofOperator(String digest) {
+    return new Withdrawal(Kind.OPERATOR, digest);
+  }
+
+  public static Withdrawal ofKey(String id) {
+    return new Withdrawal(Kind.KEY, id);
+  }
+
+  public static Withdrawal ofTrigger(String id) {
+    return new Withdrawal(Kind.TRIGGER, id);
+  }
+
+  static Optional<Withdrawal> parse(String text) {
+    return Arrays.stream(Kind.values())
+        .filter(kind -> text.startsWith(kind + "/"))
+        .map(kind -> new Withdrawal(kind, text.substring(text.indexOf('/') + 1)))
+        .findAny();
+  }
+
+  @Override
+  public int compareTo(Withdrawal other) {
+    return toString().compareTo(other.toString());
+  }
+
+  /** Returns the stored form. */
+  @Override
+  public String toString() {
+    return kind + "/" + id;
+  }
+}
