@@ -19,7 +19,7 @@ record Choices(Optional<Damage> damage) {
 
   /** Returns the acceptable remedies, the best first. */
   List<Remedy> inOrder(Finding found) {
-    if (found.subject().startsWith("instance/")) {
+    if (found.subject().matches("(instance|record|key)/.*")) {
       return found.remedies();
     }
     if (found.subject().startsWith("table/")) {

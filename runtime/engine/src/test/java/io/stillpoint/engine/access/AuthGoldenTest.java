@@ -14,6 +14,7 @@ import io.stillpoint.engine.deployment.masterkey.StoredSignature;
 import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Role;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +55,14 @@ class AuthGoldenTest {
         "signature.json",
         new StoredSignature("c", "k", "d1", "m1", 7),
         SignatureRows.codec("c", "k", 7));
+  }
+
+  @Test
+  void seenKeys() {
+    Grant all = new Grant("app", Role.READ_ONLY, List.of());
+    assertSameBytes(
+        "seen-keys.json",
+        Optional.of(List.of(new StoredKey("AKID", ACCOUNT, all, day(1), Bytes.utf8("key"), 0))),
+        SeenKeys.CODEC);
   }
 }

@@ -23,6 +23,7 @@ import io.stillpoint.engine.request.Grant;
 import io.stillpoint.engine.request.Request;
 import io.stillpoint.engine.request.Role;
 import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ServiceException;
 import java.io.IOException;
@@ -231,6 +232,52 @@ class KeyRingTest {
     overwrite("app", backup);
     assertEquals(Set.of(), usable(server("a")));
     assertTrue(StoredKey.decode(row("app")).isRevoked());
+  }
+
+  @Test
+  @Tag("OPS-22")
+  void newServerRefusesReplayedRowOfRevokedKey() {
+    create(server("a"), "app");
+    Bytes stolen = row("app").value();
+    server("a").revoke("app");
+    overwrite("app", stolen);
+    assertEquals(Set.of(), usable(server("new", "file:" + folders.resolve("a/master.key"))));
+  }
+
+  @Test
+  @Tag("OPS-22")
+  void recoverRestoresLostKey() {
+    String id = createAndLose("app");
+    KeyRing ring = server("a");
+    ring.refresh();
+    assertTrue(new AccessKeyCheck(ring).execute().toString().contains("app. Run recover."));
+    Remedies.applyRoutine(TestKeys.findings(engine.deployment, ring));
+    assertEquals(Set.of(id), usable(ring));
+    assertTrue(new AccessKeyCheck(ring).execute().isOk());
+  }
+
+  @Test
+  @Tag("OPS-22")
+  void revokesLostKeyByName() {
+    String id = createAndLose("app");
+    assertEquals(id, server("a").revoke("app").orElseThrow().id());
+    assertEquals(List.of(), TestKeys.findings(engine.deployment, server("a")).findings());
+  }
+
+  @Test
+  @Tag("OPS-22")
+  void namesLostKeyWhoseNameIsTaken() {
+    String id = createAndLose("app");
+    create(server("a"), "app");
+    assertEquals(
+        List.of("key/" + id + "=revoke CHOICE"),
+        Remedies.offered(TestKeys.findings(engine.deployment, server("a"))));
+  }
+
+  private String createAndLose(String name) {
+    String id = create(server("a"), name);
+    store.delete(KeyRows.COLLECTION, name, row(name).revision(), deadline);
+    return id;
   }
 
   @Test

@@ -7,11 +7,24 @@ import java.util.List;
 final class DeploymentMutants {
   private static final String REVISION = "deployment/record/Revision.java";
   private static final String TEST = "io.stillpoint.engine.deployment.record.DeploymentRecordTest#";
+  private static final String STORE = "deployment/record/DeploymentStore.java";
+  private static final String ROLLBACK =
+      "io.stillpoint.engine.deployment.record.RecordRollbackTest#";
 
   private DeploymentMutants() {}
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "leaves a restored deployment record in place",
+                ROLLBACK + "putsDescendantBackAfterRestart",
+                "OPS-22/descendant")
+            .edit(STORE, "rows.tryReplace(stored, own, signatures::sign)", "false"),
+        Mutant.ofEngine(
+                "keeps its withdrawals from the other side of a fork",
+                ROLLBACK + "withdrawalsCrossForkBothWays",
+                "OPS-22/withdrawal")
+            .edit(STORE, "!shared.contains(each)", "false"),
         Mutant.ofEngine(
                 "accepts a forked deployment record",
                 TEST + "refusesForkUntilItIsJoined",

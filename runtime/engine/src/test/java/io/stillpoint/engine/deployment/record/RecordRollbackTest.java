@@ -1,0 +1,307 @@
+package io.stillpoint.engine.deployment.record;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.engine.access.KeyRing;
+import io.stillpoint.engine.access.TestKeys;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.FindingSource;
+import io.stillpoint.engine.admin.Operators.Operator;
+import io.stillpoint.engine.admin.RecoveryPlan;
+import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
+import io.stillpoint.engine.deployment.masterkey.SignatureFindings;
+import io.stillpoint.engine.rollouts.OperatorAdmin;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
+import io.stillpoint.engine.testing.Remedies;
+import io.stillpoint.engine.testing.TestBackend;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests several servers' copies of the record against restores and forgeries of one metadata store.
+ */
+@Tag("OPS-22")
+class RecordRollbackTest {
+  private static final List<MetadataCollection> COLLECTIONS =
+      List.of(RecordRows.COLLECTION, MetadataCollection.SIGNATURES);
+
+  @TempDir Path folders;
+  private final TestBackend backend = TestBackend.inMemory();
+  private final TestEngine engine = TestEngine.on(backend);
+  private final Metadata metadata = engine.deployment.metadata;
+  private DeploymentStore first;
+
+  /** Restores the store to a record with only the operator "old". */
+  private Runnable restore;
+
+  @BeforeEach
+  void createRecord() throws IOException {
+    first = server("first");
+    add(first, "old");
+    restore = backUp();
+  }
+
+  @AfterEach
+  void close() {
+    engine.close();
+    backend.close();
+  }
+
+  @Test
+  void putsDescendantBackAfterRestart() throws IOException {
+    add(first, "newer");
+    revoke(first, "old");
+    restore.run();
+    server("first").tryRead();
+    assertEquals(Set.of("newer"), operators(server("new")), "[OPS-22/descendant]");
+    assertEquals(List.of(), offered(first));
+  }
+
+  @Test
+  void latestCopyPrevailsOverOneThatWasPutBackEarlier() throws IOException {
+    add(first, "second");
+    DeploymentStore stale = server("stale");
+    stale.read();
+    add(first, "third");
+    restore.run();
+    stale.read();
+    assertEquals(first.read(), stale.read());
+    assertEquals(Set.of("old", "second", "third"), operators(stale));
+  }
+
+  @Test
+  void divergedRevisionsWaitForChoice() throws IOException {
+    DeploymentStore other = diverge();
+    assertThrows(AdminException.class, () -> add(first, "refused"));
+    assertEquals(
+        List.of("record/stored=merge CHOICE", "record/stored=discard-other CHOICE"),
+        offered(first));
+    String problem = new RecordFindings(first).findings().get(0).problem();
+    assertTrue(
+        problem.contains("this server's version: operator lost")
+            && problem.contains("other version: operator later"),
+        problem);
+    choose(first, "merge");
+    assertEquals(Set.of("old", "lost", "later"), operators(other));
+  }
+
+  @Test
+  void discardsOtherBranchOnAllServers() throws IOException {
+    DeploymentStore other = diverge();
+    choose(first, "discard-other");
+    assertEquals(Set.of("old", "lost"), operators(other));
+  }
+
+  @Test
+  void conflictingDeclarationsNeedPreference() throws IOException {
+    declareRegion(first, "own");
+    restore.run();
+    Declaration preferred = declareRegion(server("other"), "other");
+    assertThrows(AdminException.class, () -> choose(first, "merge"));
+    choose(first, "prefer-other");
+    assertEquals(preferred, first.read().content().declared().get(preferred.key()));
+  }
+
+  @Test
+  void refusesMergeWithRevisionThatWasNotShown() throws IOException {
+    DeploymentStore other = diverge();
+    RecoveryPlan.Step shown = Remedies.step(new RecordFindings(first), "record/stored", "merge");
+    add(other, "unseen");
+    assertThrows(AdminException.class, shown::apply);
+  }
+
+  @Test
+  void withdrawalsCrossForkBothWays() throws IOException {
+    add(first, "second");
+    restore = backUp();
+    revoke(first, "old");
+    DeploymentStore other = diverge();
+    revoke(other, "second");
+    assertEquals(Set.of("lost"), operators(first), "[OPS-22/withdrawal]");
+    assertEquals(Set.of("later"), operators(other), "[OPS-22/withdrawal]");
+  }
+
+  @Test
+  void revokesWhileRecordIsDamaged() throws IOException {
+    DeploymentStore other = server("other");
+    other.read();
+    metadata.put(RecordRows.COLLECTION, RecordRows.KEY, Bytes.utf8("{"));
+    revoke(first, "old");
+    assertEquals(Set.of(), operators(other));
+    assertEquals("{", row());
+    choose(first, "overwrite");
+    assertTrue(server("new").read().content().operators().isEmpty());
+    assertFalse(row().contains("\"old\""), "the signed record has taken in the revocation");
+  }
+
+  @Test
+  void revokesWithoutMasterKey() {
+    revoke(TestKeys.records(TestKeys.ring(engine.deployment, folders.resolve("keyless"))), "old");
+    assertEquals(Set.of(), operators(first));
+  }
+
+  @Test
+  void refusesForgedDescendant() throws IOException {
+    add(server("other"), "ada");
+    forge("ada", "mallory");
+    assertEquals(Set.of("old"), operators(first));
+    assertEquals(List.of("record/stored=overwrite CHOICE"), offered(first));
+  }
+
+  @Test
+  void signsOnlyContentThatWasShown() throws IOException {
+    forge("old", "shown");
+    RecordSignatures signatures = TestKeys.signatures(engine.deployment, ring("first"));
+    signatures.register(
+        "test", () -> new RecordRows(metadata, signatures).read().sensitive().stream().toList());
+    FindingSource source = new SignatureFindings(signatures);
+    Finding shown = source.findings().get(0);
+    String remedy = shown.remedies().get(0).name();
+    forge("shown", "mallory");
+    assertThrows(AdminException.class, () -> Remedies.apply(source, shown.subject(), remedy));
+    forge("mallory", "shown");
+    Remedies.apply(source, shown.subject(), remedy);
+    assertEquals(Set.of("shown"), operators(server("new")));
+  }
+
+  @Test
+  void refusesRevisionTooOldToCompareEverywhere() throws IOException {
+    for (int i = 0; i <= Revision.HISTORY; i++) {
+      declareRegion(first, "region" + i);
+    }
+    restore.run();
+    assertEquals(List.of("record/stored=overwrite CHOICE"), offered(first));
+    assertEquals(Set.of(), operators(server("new")));
+  }
+
+  @Test
+  void evidenceRestoresRecordThatNoServerRemembers() throws IOException {
+    add(first, "newer");
+    revoke(first, "old");
+    String evidence = TestKeys.evidence(ring("first")).export().orElseThrow();
+    restore.run();
+    TestKeys.evidence(ring("new")).offer(evidence.replace("newer", "mallory"));
+    assertEquals(Set.of("old"), operators(server("new")));
+    TestKeys.evidence(ring("new")).offer(evidence);
+    assertEquals(Set.of("newer"), operators(server("newest")));
+  }
+
+  @Test
+  void divergedEvidenceWaitsForChoiceExceptForWithdrawals() throws IOException {
+    revoke(first, "old");
+    diverge();
+    TestKeys.evidence(ring("other")).offer(TestKeys.evidence(ring("first")).export().orElseThrow());
+    DeploymentStore other = server("other");
+    assertEquals(Set.of("later"), operators(other));
+    choose(other, "merge");
+    assertEquals(Set.of("later", "lost"), operators(other));
+    assertEquals(List.of(), offered(other));
+  }
+
+  @Test
+  void plantsNothingInAnotherDeployment() {
+    try (TestBackend empty = TestBackend.inMemory();
+        TestEngine next = TestEngine.on(empty)) {
+      DeploymentStore moved =
+          TestKeys.records(TestKeys.ring(next.deployment, folders.resolve("first")));
+      assertEquals(Revision.NONE, moved.read());
+      choose(moved, "merge");
+      assertEquals(Set.of("old"), operators(moved));
+    }
+  }
+
+  /** Returns a server that has added "later" after a restore took the first one's "lost". */
+  private DeploymentStore diverge() throws IOException {
+    add(first, "lost");
+    restore.run();
+    DeploymentStore other = server("other");
+    add(other, "later");
+    return other;
+  }
+
+  /** Starts or restarts a server. */
+  private DeploymentStore server(String name) throws IOException {
+    return TestKeys.records(ring(name));
+  }
+
+  private KeyRing ring(String name) throws IOException {
+    Path folder = Files.createDirectories(folders.resolve(name));
+    Files.writeString(folder.resolve("master.key"), "m".repeat(32));
+    return TestKeys.ring(engine.deployment, folder);
+  }
+
+  private Runnable backUp() {
+    Map<MetadataCollection, List<VersionedRow>> dump = new HashMap<>();
+    COLLECTIONS.forEach(each -> dump.put(each, metadata.list(each, "", row -> row)));
+    return () ->
+        dump.forEach(
+            (collection, rows) -> {
+              metadata
+                  .list(collection, "", VersionedRow::key)
+                  .forEach(key -> metadata.delete(collection, key));
+              rows.forEach(row -> metadata.add(collection, row.key(), row.value()));
+            });
+  }
+
+  private String row() {
+    return metadata.get(RecordRows.COLLECTION, RecordRows.KEY).orElseThrow().value().utf8();
+  }
+
+  private void forge(String name, String replacement) {
+    metadata.put(
+        RecordRows.COLLECTION,
+        RecordRows.KEY,
+        Bytes.utf8(row().replace("\"" + name + "\"", "\"" + replacement + "\"")));
+  }
+
+  private static void add(DeploymentStore server, String name) {
+    server.update(record -> record.withOperator(name, new Operator(name, Set.of(), Instant.EPOCH)));
+  }
+
+  private void revoke(DeploymentStore server, String name) {
+    new OperatorAdmin(engine.backends, server).revoke(name);
+  }
+
+  private static Declaration declareRegion(DeploymentStore server, String region) {
+    Declaration settings = new Declaration.Settings("stillpoint", Map.of("region", region));
+    DeploymentRecord declared =
+        new DeploymentRecord(
+            Map.of(settings.key(), settings), Map.of(), List.of(), Map.of(), Map.of(), Set.of());
+    server.update(declared::mergedWith);
+    return settings;
+  }
+
+  private static Set<String> operators(DeploymentStore server) {
+    server.refresh();
+    return server.known().content().operators().keySet();
+  }
+
+  private static List<String> offered(DeploymentStore server) {
+    return Remedies.offered(new RecordFindings(server));
+  }
+
+  private static void choose(DeploymentStore server, String remedy) {
+    FindingSource source = new RecordFindings(server);
+    Remedies.apply(source, source.findings().get(0).subject(), remedy);
+  }
+}
