@@ -195,6 +195,38 @@ class ConsolePagesIT {
     browser.screenshots("recovery");
   }
 
+  @Test
+  @Tag("OPS-21")
+  void showsRecoveryPlanWithCommandThatSettlesIt() throws Exception {
+    Map<String, List<String>> files =
+        Map.of(
+            "io.stillpoint.sqlite-local.cfg", FelixServer.localConfig("path=data/local.db"),
+            "io.stillpoint.sqlite-extra.cfg", List.of("instance=extra", "path=data/extra.db"),
+            "stillpoint.cfg", List.of("default=extra"));
+    FelixServer.start(data, "local", files).close();
+    Path home = data.resolve("data/local.db");
+    byte[] backup = Files.readAllBytes(home);
+    start(FelixServer.start(data, "local", files));
+    server.awaitServing("extra");
+    createTable("Orders", "");
+    awaitActive("Orders");
+    browser.run("location = 'about:blank'");
+    server.close();
+    Files.write(home, backup);
+    start(FelixServer.start(data, "local", files));
+
+    visit("recovery", "instance/local.*Planned.*table/Orders.*Choice.*Discards writes.*To apply");
+    browser.screenshots("recovery-plan");
+    String options =
+        browser
+            .text()
+            .replaceFirst(
+                ".*stillpoint recover (--choose table/Orders=use-extra --confirm \\w+).*", "$1");
+    admin.shell("recover", options.split(" "));
+
+    browser.awaitText("Nothing needs recovery");
+  }
+
   private void restoreToTimeBeforeDeletion() throws Exception {
     call("DeleteItem", "{'TableName':'Orders','Key':{'id':{'S':'order-100'}}}");
     call("DeleteTable", "{'TableName':'Orders'}");

@@ -8,13 +8,15 @@ import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.admin.RecoveryPlanner;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceState;
-import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -31,16 +33,21 @@ public final class FindingCollector implements RecoveryPlanner {
   /** Several servers take about ten seconds to agree that a database was rolled back. */
   private static final Duration VERDICT_TIMEOUT = Duration.ofSeconds(20);
 
+  /** A restore often ends the connections. An instance that takes longer is reported as down. */
+  private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(6);
+
   private static final Duration REVIEW_TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final BackendDirectory backends;
+  private final Metadata metadata;
   private final Timelines timelines;
   private final List<FindingSource> sources;
 
   @Activate
   public FindingCollector(
       @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
       @Reference Timelines timelines,
       @Reference(
               service = FindingSource.class,
@@ -48,6 +55,7 @@ public final class FindingCollector implements RecoveryPlanner {
               policyOption = ReferencePolicyOption.GREEDY)
           List<FindingSource> sources) {
     this.backends = backends;
+    this.metadata = metadata;
     this.timelines = timelines;
     // The order of registration differs between servers, but a plan's code must not.
     this.sources =
@@ -64,28 +72,50 @@ public final class FindingCollector implements RecoveryPlanner {
 
   /** Brings the periodic check forward, so that the plan covers a restore of a moment ago. */
   private void awaitVerdicts() {
-    Deadline deadline = Deadline.after(VERDICT_TIMEOUT);
-    backends.instances().stream().filter(InstanceState::isServing).forEach(this::review);
-    Wait.until(deadline, POLL_INTERVAL, this::hasVerdicts);
+    Deadline reconnect = Deadline.after(RECONNECT_TIMEOUT);
+    Set<String> decided = new HashSet<>();
+    Wait.until(
+        Deadline.after(VERDICT_TIMEOUT),
+        POLL_INTERVAL,
+        () -> reviewAll(decided) || (reconnect.hasPassed() && !isDeciding()));
   }
 
-  private void review(InstanceState instance) {
+  /** Adds the instances that have a current verdict, and returns whether all have one. */
+  private boolean reviewAll(Set<String> decided) {
+    List<InstanceState> instances = backends.instances();
+    for (InstanceState instance : instances) {
+      if (!decided.contains(instance.name()) && (instance.isRefused() || review(instance))) {
+        decided.add(instance.name());
+      }
+    }
+    return instances.stream().map(InstanceState::name).allMatch(decided::contains);
+  }
+
+  /** Returns whether an instance has just been verified, and serves. */
+  private boolean review(InstanceState instance) {
+    if (!instance.isServing()) {
+      return false;
+    }
     try {
       timelines.review(instance.name(), Deadline.after(REVIEW_TIMEOUT));
+      return backends.isServing(instance.name());
     } catch (StorageException | ServiceException e) {
       LOG.debug("Cannot verify the instance '{}': {}", instance.name(), e.getMessage());
+      return false;
     }
   }
 
-  /** A refusal ends the wait, because no other instance is verified while the home is refused. */
-  private boolean hasVerdicts() {
-    List<InstanceState> instances = backends.instances();
-    return instances.stream().anyMatch(InstanceState::isRefused)
-        || instances.stream().noneMatch(FindingCollector::awaitsVerdict);
+  /** No other instance is verified while the home is refused or down, so waiting would not help. */
+  private boolean isDeciding() {
+    boolean homeServes = backends.isServing(metadata.home());
+    return backends.instances().stream()
+        .filter(instance -> homeServes || metadata.isHome(instance.name()))
+        .anyMatch(FindingCollector::awaitsVerdict);
   }
 
   private static boolean awaitsVerdict(InstanceState instance) {
     return instance.properties().status() == InstanceStatus.SERVING
-        && instance.admission() == Verdict.Kind.PENDING;
+        && !instance.isRefused()
+        && !instance.admitted();
   }
 }
