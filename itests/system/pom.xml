@@ -31,6 +31,18 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the configuration model, which the launcher's StartupSettings reads. -->
+    <dependency>
+      <groupId>io.stillpoint</groupId>
+      <artifactId>stillpoint-plugins</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Makes Maven build the benchmarks before ArchitectureTest inspects their classes. -->
     <dependency>
       <groupId>io.stillpoint</groupId>

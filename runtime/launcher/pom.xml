@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.stillpoint</groupId>
       <artifactId>stillpoint-plugins</artifactId>
-      <!-- The launcher uses only the package io.stillpoint.plugins.jar. -->
+      <!-- The launcher uses only the checks of jars and the configuration model. -->
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

@@ -35,11 +35,24 @@ export function backendTable(instances) {
   });
 }
 
+const owners = (thing) => thing?.owners.map((owner) => owner.name).join(' and ') ?? format.UNKNOWN;
+
+const unopenedCard = (instance) => card(el('strong', instance.name), null,
+  notice('bad', 'This server has not opened the instance. See the health checks.'),
+  facts([['Owner', owners(instance)]]));
+
+const settingsCard = (settings) => settings.length > 0 && card('Settings', null, table(settings, {
+  Setting: (setting) => setting.key,
+  Owner: owners,
+  Value: (setting) => setting.value ?? 'Not in effect',
+}));
+
 function backendCard(instance, forms) {
   const { summary, details } = instance;
+  const definition = forms?.instances.find((each) => each.name === summary.instance);
   return card(name(summary), [forms && instanceButtons(forms, summary.instance), status(summary)],
     summary.reason && notice('bad', summary.reason),
-    facts([['Bundle', summary.bundle || format.UNKNOWN]]),
+    facts([['Bundle', summary.bundle || format.UNKNOWN], ['Owner', owners(definition)]]),
     details && facts([
       ...Object.entries(METERS).map(([label, view]) => [label, view(instance)]),
       ...details.slotHolders.map((holder) => ['Holds a slot', holder]),
@@ -55,7 +68,8 @@ function backendCard(instance, forms) {
 
 export function BackendsPage() {
   const forms = use('instances').data;
-  const cards = (instances) => el('.columns', instances.map((instance) => backendCard(instance, forms)));
+  const cards = (instances) => el('.columns', instances.map((instance) => backendCard(instance, forms)),
+    forms?.instances.filter((each) => !each.inEffect).map(unopenedCard), forms && settingsCard(forms.settings));
   return [
     forms && el('.actions', addButton(forms)),
     rollouts(),

@@ -75,9 +75,9 @@ class EditInstance extends Component {
 export const addButton = ({ backends }) =>
   button('Add instance', () => showDialog(h(EditInstance, { backends })), 'primary');
 
-/** Returns the buttons for an instance, or nothing if a file defines it. */
-export function instanceButtons({ shared, backends }, name) {
-  const existing = shared.find((instance) => instance.name === name);
+/** Returns the buttons for an instance, or nothing if a file or an option defines it. */
+export function instanceButtons({ instances, backends }, name) {
+  const existing = instances.find((each) => each.name === name && each.owners[0].kind === 'DEPLOYMENT');
   const removal = {
     title: `Remove ${name}?`, action: 'Remove', danger: true,
     submit: () => post('instances/remove', { name }).then(close),

@@ -6,6 +6,7 @@ import static io.stillpoint.console.command.Services.require;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.plugins.Owner;
 import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
 import java.util.HashMap;
@@ -53,6 +54,10 @@ abstract class ConfigurationCommand extends ShellCommand {
                 "%s%s\n    %s\n    Use %s."
                     .formatted(each.key(), qualifier(each), each.description(), each.allowed()))
         .collect(Collectors.joining("\n"));
+  }
+
+  static String names(List<Owner> owners) {
+    return owners.stream().map(Owner::name).collect(Collectors.joining(" and "));
   }
 
   private static String qualifier(SettingDescription setting) {

@@ -6,6 +6,7 @@ import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.console.job.RolloutOption;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.plugins.SharedConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,13 +17,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes a shared instance. */
+/** Changes an instance of the deployment, or the home. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("instance:change")
 @Command(
     header = "Changes settings of an instance on all servers.",
     description =
-        "Tests them first. Each server then restarts the instance while its requests wait.",
+        "Tests them first. Each server then restarts the instance while its requests wait. The home is changed only in this server's file, even while it is down.",
     footer = {"  instance:change main connections=20 --unset port"})
 public final class InstanceChange extends ConfigurationCommand {
   @Parameters(index = "0", paramLabel = "INSTANCE", description = "The instance's name.")
@@ -41,7 +42,12 @@ public final class InstanceChange extends ConfigurationCommand {
 
   @Override
   protected String execute() {
-    String job = configuration().changeInstance(name, edit(settings, unset));
+    SharedConfiguration.Change change = configuration().changeInstance(name, edit(settings, unset));
+    if (change instanceof SharedConfiguration.Change.Written written) {
+      return "Changed the home instance '%s' in %s. Any other servers have their own file."
+          .formatted(name, written.file());
+    }
+    String job = ((SharedConfiguration.Change.RolledOut) change).job();
     return "Changed the instance '" + name + "'. " + rollout.follow(require(jobService), job);
   }
 

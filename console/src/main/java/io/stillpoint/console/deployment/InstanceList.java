@@ -18,13 +18,12 @@ import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists the shared instances. */
+/** Lists the instances with their owners. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("instance:list")
 @Command(
-    header = "Lists the shared instances with their settings.",
-    description =
-        "backend:list shows their status, and also the instances that files in etc/ define.",
+    header = "Lists the instances with their owners and settings.",
+    description = "backend:list shows their status.",
     footer = {"  instance:list --json"})
 public final class InstanceList extends ReadOnlyCommand {
   @Reference volatile Optional<SharedConfiguration> configurationService;
@@ -37,18 +36,18 @@ public final class InstanceList extends ReadOnlyCommand {
         require(configurationService, PLUGIN_MANAGER).instances(), InstanceList::format);
   }
 
-  private static String format(List<SharedConfiguration.SharedInstance> instances) {
-    TextTable table = new TextTable("INSTANCE", "BACKEND", "SETTINGS");
+  private static String format(List<SharedConfiguration.InstanceSummary> instances) {
+    TextTable table = new TextTable("INSTANCE", "BACKEND", "OWNER", "SETTINGS");
     instances.forEach(
         each ->
             table.row(
                 each.name(),
                 each.backend(),
-                each.settings().entrySet().stream()
-                    .map(Object::toString)
-                    .collect(Collectors.joining(" "))));
-    return instances.isEmpty()
-        ? "No shared instances. Run instance:add to add one."
-        : table.toString();
+                ConfigurationCommand.names(each.owners()),
+                (each.inEffect() ? "" : "(not in effect) ")
+                    + each.settings().entrySet().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(" "))));
+    return instances.isEmpty() ? "No instances. Run instance:add to add one." : table.toString();
   }
 }

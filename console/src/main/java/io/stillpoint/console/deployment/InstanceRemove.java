@@ -27,6 +27,12 @@ public final class InstanceRemove extends ConfigurationCommand {
   @Override
   protected String execute() {
     String job = configuration().removeInstance(name);
-    return "Removed the instance '" + name + "'. " + rollout.follow(require(jobService), job);
+    String rolledOut = rollout.follow(require(jobService), job);
+    return configuration().instances().stream()
+            .filter(each -> each.name().equals(name))
+            .findAny()
+            .map(kept -> "Left the instance '" + name + "' to " + names(kept.owners()) + ". ")
+            .orElse("Removed the instance '" + name + "'. ")
+        + rolledOut;
   }
 }

@@ -4,7 +4,7 @@ import static org.apache.felix.hc.api.Result.Status.OK;
 import static org.apache.felix.hc.api.Result.Status.WARN;
 
 import io.stillpoint.console.output.Formats;
-import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.support.config.SecretReference;
 import java.io.File;
 import java.io.IOException;
@@ -39,13 +39,10 @@ public final class SecretFilesCheck implements HealthCheck {
   public Result execute() {
     ResultLog log = new ResultLog();
     int files = 0;
-    for (Configuration configuration : configurationsFromFiles()) {
+    for (Configuration configuration : ownedConfigurations()) {
       Dictionary<String, Object> values = configuration.getProperties();
       for (String key : Collections.list(values.keys())) {
-        // Felix's own keys are not settings. One holds the file: URI of the configuration itself.
-        if (!key.startsWith("felix.")
-            && values.get(key) instanceof String text
-            && text.matches("(file|env):.+")) {
+        if (values.get(key) instanceof String text && text.matches("(file|env):.+")) {
           for (String reference : referencesIn(text)) {
             files++;
             try {
@@ -73,10 +70,9 @@ public final class SecretFilesCheck implements HealthCheck {
         .toList();
   }
 
-  private List<Configuration> configurationsFromFiles() {
+  private List<Configuration> ownedConfigurations() {
     try {
-      Configuration[] found =
-          admin.listConfigurations("(" + ConfigurationFile.URI_PROPERTY + "=*)");
+      Configuration[] found = admin.listConfigurations("(" + ConfigurationProperties.OWNER + "=*)");
       return found == null ? List.of() : List.of(found);
     } catch (IOException | InvalidSyntaxException e) {
       throw new IllegalStateException(e);
@@ -85,10 +81,10 @@ public final class SecretFilesCheck implements HealthCheck {
 
   private static ResultLog.Entry unreadable(
       String key, Dictionary<String, Object> values, IOException failure) {
-    String fileName = values.get(ConfigurationFile.URI_PROPERTY).toString().replaceFirst(".*/", "");
+    Object owner = values.get(ConfigurationProperties.OWNER);
     return new ResultLog.Entry(
         WARN,
-        "%s in etc/%s: %s. Restore it; new connections and the next start need it."
-            .formatted(key, fileName, failure.getMessage()));
+        "%s in %s: %s. Restore it; new connections and the next start need it."
+            .formatted(key, owner, failure.getMessage()));
   }
 }

@@ -3,8 +3,13 @@ package io.stillpoint.console.server;
 import static io.stillpoint.console.command.Services.require;
 
 import io.stillpoint.console.command.CommandName;
+import io.stillpoint.console.command.Services;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.job.RolloutOption;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Servers;
+import io.stillpoint.plugins.SharedConfiguration;
 import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -18,10 +23,12 @@ import picocli.CommandLine.Option;
 @Command(
     header = "Moves the metadata store to another instance.",
     description =
-        "Item requests continue, and tables stay where they are. No other server may be running.",
+        "Item requests continue, and tables stay where they are. No other server may be running. Writes home= and the instance's connection to etc/.",
     footer = "  home:move --to main")
 public final class HomeMove extends ShellCommand {
   @Reference volatile Optional<Servers> serverService;
+  @Reference volatile Optional<SharedConfiguration> configurationService;
+  @Reference volatile Optional<Jobs> jobService;
 
   @Option(names = "--to", required = true, paramLabel = "INSTANCE", description = "The new home.")
   String target = "";
@@ -29,7 +36,17 @@ public final class HomeMove extends ShellCommand {
   @Override
   protected String execute() {
     require(serverService).moveHome(target);
-    return "The metadata store is on '%1$s'. Set home=%1$s in etc/stillpoint.cfg on every server."
-        .formatted(target);
+    String moved = "The metadata store is on '" + target + "'. ";
+    Optional<String> rollout;
+    try {
+      rollout = require(configurationService, Services.Provider.PLUGIN_MANAGER).adoptHome(target);
+    } catch (AdminException e) {
+      return moved + e.getMessage() + " Then repeat this command.";
+    }
+    if (rollout.isEmpty()) {
+      return moved + "Set home=" + target + " in etc/stillpoint.cfg on any other servers.";
+    }
+    String unused = new RolloutOption().follow(require(jobService), rollout.get());
+    return moved + "Its connection is now in etc/. Any other servers write theirs when they start.";
   }
 }

@@ -111,9 +111,10 @@ public final class StatusApi {
 
   record Instance(BackendSummary summary, Optional<BackendDetails> details) {}
 
-  /** The shared instances, and the settings that each backend declares. */
+  /** The instances and settings with their owners, and the keys that each backend declares. */
   record InstanceForms(
-      List<SharedConfiguration.SharedInstance> shared,
+      List<SharedConfiguration.InstanceSummary> instances,
+      List<SharedConfiguration.SettingSummary> settings,
       Map<String, List<SettingDescription>> backends) {}
 
   /** A table, with the TableDescription of the DynamoDB API. An idle one has no traffic. */
@@ -224,6 +225,7 @@ public final class StatusApi {
       case "instances" ->
           new InstanceForms(
               require(configurationService, Services.Provider.PLUGIN_MANAGER).instances(),
+              require(configurationService, Services.Provider.PLUGIN_MANAGER).settings(),
               require(bundleService, Services.Provider.PLUGIN_MANAGER).all().stream()
                   .collect(
                       Collectors.toMap(

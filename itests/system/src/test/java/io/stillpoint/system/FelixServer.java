@@ -6,7 +6,7 @@ import static org.ops4j.pax.exam.CoreOptions.composite;
 import static org.ops4j.pax.exam.CoreOptions.frameworkProperty;
 import static org.ops4j.pax.exam.CoreOptions.systemPackages;
 
-import io.stillpoint.launcher.framework.ConfigurationLoader;
+import io.stillpoint.launcher.framework.StartupSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -138,7 +138,7 @@ public final class FelixServer implements AutoCloseable {
     public Framework newFramework(Map<String, String> configuration) {
       Map<String, Object> properties = new HashMap<>(configuration);
       properties.put(
-          FelixConstants.SYSTEMBUNDLE_ACTIVATORS_PROP, List.of(new ConfigurationLoader(etc)));
+          FelixConstants.SYSTEMBUNDLE_ACTIVATORS_PROP, List.of(new StartupSettings(etc)));
       framework = new Felix(properties);
       return framework;
     }

@@ -1,10 +1,10 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.plugins.BackendBundle.ConfiguredInstance;
-import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.support.config.ConfigurationStatus;
 import java.io.IOException;
-import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -31,9 +31,6 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
  */
 @Component(service = BackendBundles.class)
 public final class BackendBundles {
-  /** Keys that the server and Config Admin add. */
-  private static final Set<String> FRAMEWORK_KEYS =
-      Set.of("service.pid", "service.factoryPid", ConfigurationFile.URI_PROPERTY);
 
   private final BundleContext context;
   private final ConfigurationAdmin configurations;
@@ -72,10 +69,15 @@ public final class BackendBundles {
         .findFirst();
   }
 
+  /** Finds the bundle that reads the configurations of a factory PID. */
+  public Optional<BackendBundle> withPid(String pid) {
+    return all().stream().filter(each -> each.pid().equals(pid)).findAny();
+  }
+
   /** Returns the configured instances of a backend, whether or not its bundle is active. */
   public List<ConfiguredInstance> configured(BackendBundle backend) {
     return configurations(backend)
-        .map(BackendBundles::configured)
+        .map(this::describe)
         .sorted(Comparator.comparing(ConfiguredInstance::instance))
         .toList();
   }
@@ -92,7 +94,7 @@ public final class BackendBundles {
         .map(
             properties ->
                 Collections.list(properties.keys()).stream()
-                    .filter(key -> !FRAMEWORK_KEYS.contains(key))
+                    .filter(key -> !ConfigurationProperties.ADDED_KEYS.contains(key))
                     .collect(Collectors.toMap(key -> key, key -> properties.get(key).toString())));
   }
 
@@ -101,7 +103,7 @@ public final class BackendBundles {
     Set<String> installed = all().stream().map(BackendBundle::pid).collect(Collectors.toSet());
     return configurations("(&(service.factoryPid=*)(instance=*))")
         .filter(candidate -> !installed.contains(candidate.getFactoryPid()))
-        .map(BackendBundles::configured)
+        .map(this::describe)
         .toList();
   }
 
@@ -120,16 +122,21 @@ public final class BackendBundles {
     }
   }
 
-  private static ConfiguredInstance configured(Configuration configuration) {
+  private ConfiguredInstance describe(Configuration configuration) {
     Dictionary<String, Object> properties = configuration.getProperties();
     Object instance = properties.get("instance");
-    Object file = properties.get(ConfigurationFile.URI_PROPERTY);
+    boolean fromFile =
+        Owner.Kind.FILE.name().equals(properties.get(ConfigurationProperties.OWNER_KIND));
     return new ConfiguredInstance(
         instance == null ? "" : instance.toString(),
         configuration.getPid(),
-        file == null ? "" : URI.create(file.toString()).getPath(),
+        fromFile
+            ? Path.of(context.getProperty("stillpoint.etc"))
+                .resolveSibling((String) properties.get(ConfigurationProperties.OWNER))
+                .toString()
+            : "",
         Collections.list(properties.keys()).stream()
-            .filter(key -> !FRAMEWORK_KEYS.contains(key))
+            .filter(key -> !ConfigurationProperties.ADDED_KEYS.contains(key))
             .sorted()
             .toList());
   }

@@ -4,13 +4,12 @@ import io.stillpoint.engine.admin.AdminException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Changes the instances and settings of all servers (OPS-19). A change is checked before anything
- * is saved. Its method returns the ID of the rollout's job, once this server has made it. Methods
- * block, and throw {@link AdminException}. Thread safe.
+ * Lists the instances and settings, and changes those of all servers (OPS-19). A change is checked
+ * before anything is saved. Its method returns the ID of the rollout's job, once this server has
+ * made it. Methods block, and throw {@link AdminException}. Thread safe.
  */
 @ProviderType
 public interface SharedConfiguration {
@@ -22,18 +21,49 @@ public interface SharedConfiguration {
   record Edit(Map<String, String> set, List<String> unset, boolean remote) {}
 
   /**
-   * A shared instance.
+   * An instance as it runs, or else as it is defined. It has no secrets.
    *
    * @param backend its factory PID if no installed backend has that
+   * @param owners more than one is an error
+   * @param inEffect false if the server has not opened the instance
    */
-  record SharedInstance(String name, String backend, Map<String, String> settings) {}
+  record InstanceSummary(
+      String name,
+      String backend,
+      List<Owner> owners,
+      boolean inEffect,
+      Map<String, String> settings) {}
 
-  /** Lists the shared instances by name, from this server's copy. */
-  List<SharedInstance> instances();
+  /**
+   * A key that is set.
+   *
+   * @param owners more than one is an error
+   * @param value the one in effect, without secrets; empty if none is
+   */
+  record SettingSummary(String key, List<Owner> owners, Optional<String> value) {}
+
+  /** Where the change of an instance was saved. */
+  sealed interface Change {
+    /** In the deployment. A job takes it to the other servers. */
+    record RolledOut(String job) implements Change {}
+
+    /** In this server's file, because the instance is the home. */
+    record Written(Owner file) implements Change {}
+  }
+
+  /** Lists this server's instances by name, whoever owns them. Needs no metadata store. */
+  List<InstanceSummary> instances();
 
   String addInstance(String name, String backend, Edit edit);
 
-  String changeInstance(String name, Edit edit);
+  /** Changes an instance of the deployment, or the home, which works while that is down. */
+  Change changeInstance(String name, Edit edit);
+
+  /**
+   * Writes the instance to which the metadata store has moved into this server's files. Returns the
+   * job that takes it out of the deployment, if it was declared. Idempotent.
+   */
+  Optional<String> adoptHome(String name);
 
   /**
    * Tests settings from this server, and saves nothing. Without any, it probes the running
@@ -46,8 +76,8 @@ public interface SharedConfiguration {
   /** Removes an instance that holds no tables. Its database stays. */
   String removeInstance(String name);
 
-  /** Returns the shared settings from this server's copy. */
-  SortedMap<String, String> settings();
+  /** Lists the keys that are set, whoever owns them. Needs no metadata store. */
+  List<SettingSummary> settings();
 
   /** Describes the keys that can be shared. */
   List<SettingDescription> describeSettings();

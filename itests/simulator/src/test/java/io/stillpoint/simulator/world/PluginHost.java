@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.support.concurrent.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -50,6 +51,14 @@ public final class PluginHost implements DeploymentTarget {
     installed = declaration;
     Wait.pause(UPDATE_TIME);
   }
+
+  @Override
+  public List<Declaration> configured() {
+    return List.of();
+  }
+
+  @Override
+  public void finishStart() {}
 
   @Override
   public Optional<String> conflict(Declaration applied) {

@@ -69,6 +69,8 @@ class GrowthIT {
         moveUnderLoad(first, client);
       }
       first.kill();
+      // As if the server had been killed before it wrote home=.
+      Files.writeString(a.resolve("etc/stillpoint.cfg"), "home=local");
       first.start();
       assertTrue(first.shell("health:check").contains("Set home=pg"));
       Files.write(a.resolve("etc/stillpoint.cfg"), files.get("stillpoint.cfg"));

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.fixtures.postgres.TestServer;
-import io.stillpoint.server.config.ConfigurationFolders;
 import io.stillpoint.support.concurrent.Wait;
 import io.stillpoint.support.config.DurableFiles;
 import io.stillpoint.system.dynamics.BundleJar;
@@ -199,11 +198,10 @@ class RolloutIT {
     assertFalse(deployment.audit(0).contains(TestDeployment.SECRET));
     succeeds(deployment.local(0, add + " port=" + TestServer.port()));
     Path own = deployment.data(1).resolve("etc/io.stillpoint.postgres-spare.cfg");
-    Files.copy(
-        new ConfigurationFolders(own.getParent(), key -> null)
-            .sharedInstance("io.stillpoint.postgres", "spare"),
-        own);
-    fails(deployment.local(1, "instance:remove spare"), "Delete that file first");
+    Files.writeString(own, "instance=spare");
+    fails(
+        deployment.local(0, "instance:change spare connections=5"),
+        "is owned by etc/" + own.getFileName());
     Files.delete(own);
     awaitOutput(1, "instance:test spare", output -> output.startsWith("0\n"));
     succeeds(deployment.local(1, "instance:remove spare"));
@@ -229,8 +227,10 @@ class RolloutIT {
         plan -> plan.contains("instance main of ") && plan.contains("region=eu-west-1"));
     deployment.configure(2, "region=eu-north-1");
     try {
-      awaitFinding(0, "overrides the shared value of region");
-      awaitFinding(0, "differ in region");
+      awaitFinding(0, "The setting region has more than one owner");
+      assertTrue(deployment.local(2, "table:describe Counters --json").contains("eu-west-1"));
+      deployment.configure(2, "slowRequestMillis=60000");
+      awaitFinding(0, "differ in slowRequestMillis");
     } finally {
       deployment.configure(2);
     }

@@ -2,18 +2,21 @@ package io.stillpoint.backup.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.backup.store.S3Connector;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.ConfigurationTracker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -76,7 +79,15 @@ public final class BackupStores {
   }
 
   @Modified
-  public void configure(Map<String, ?> configuration) {
+  public void configure(Map<String, ?> properties) {
+    Map<String, String> configuration = ConfigurationProperties.decode(properties);
+    String disabled = configuration.get(ConfigurationProperties.DISABLED);
+    if (disabled != null) {
+      problem = "Backups are disabled. " + disabled;
+      settings = null;
+      status.disabled();
+      return;
+    }
     try {
       BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
       settings = parsed;
@@ -104,11 +115,12 @@ public final class BackupStores {
   }
 
   public BackupSettings settings() {
-    if (settings == null) {
+    BackupSettings current = settings;
+    if (current == null) {
       throw new BackupException(
           problem().orElse("The backup store is not configured yet."), true, null);
     }
-    return settings;
+    return current;
   }
 
   /**
@@ -151,6 +163,14 @@ public final class BackupStores {
               + ".");
     }
     return open(bucket.location());
+  }
+
+  /** Writes and deletes an object in a store that is not in use yet. */
+  void probe(StoreLocation location) {
+    BackupStore store = open(location);
+    String key = "probe-" + UUID.randomUUID();
+    store.put(key, Bytes.utf8(key));
+    store.delete(key);
   }
 
   private BackupStore open(StoreLocation location) {

@@ -1,24 +1,30 @@
 package io.stillpoint.backup.config;
 
+import io.stillpoint.backup.store.BackupException;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SharedSettings;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
 
 /** Lets operators set the backup store, the buckets and the schedules for all servers. */
 @Component
 public final class SharedBackupSettings implements SharedSettings {
   private final Path dataFolder;
+  private final BackupStores stores;
 
   @Activate
-  public SharedBackupSettings(BundleContext context) {
+  public SharedBackupSettings(BundleContext context, @Reference BackupStores stores) {
+    this.stores = stores;
     dataFolder = Path.of(Objects.toString(context.getProperty("stillpoint.data"), ""));
   }
 
@@ -39,6 +45,29 @@ public final class SharedBackupSettings implements SharedSettings {
 
   @Override
   public void validate(Map<String, String> values) {
+    BackupSettings.of(values, dataFolder);
+  }
+
+  @Override
+  public void probe(Map<String, String> before, Map<String, String> after) {
+    requireSecrets(after);
+    if (!storeKeys(before).equals(storeKeys(after))) {
+      try {
+        stores.probe(BackupSettings.of(after, dataFolder).store());
+      } catch (BackupException e) {
+        throw new AdminException(
+            "The test of the backup store failed, and nothing was saved: " + e.getMessage());
+      }
+    }
+  }
+
+  private static Map<String, String> storeKeys(Map<String, String> values) {
+    Map<String, String> store = new HashMap<>(values);
+    store.keySet().removeIf(key -> !key.startsWith(LocationKeys.STORE.location().key()));
+    return store;
+  }
+
+  private void requireSecrets(Map<String, String> values) {
     try {
       for (SecretReference key : BackupSettings.of(values, dataFolder).encryptionKeys()) {
         key.resolve();
@@ -49,7 +78,7 @@ public final class SharedBackupSettings implements SharedSettings {
         key.resolve();
       }
     } catch (IOException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
+      throw new AdminException("Nothing was saved, because " + e.getMessage() + ".");
     }
   }
 }

@@ -52,4 +52,9 @@ public interface ChangeGuard {
    */
   Optional<String> verify(
       String instance, String location, StorageEngine storage, @Nullable CoordinationStore store);
+
+  /** Returns why this server must not connect to an instance now, if so. Does not block. */
+  default Optional<String> openingProblem(String instance) {
+    return Optional.empty();
+  }
 }

@@ -17,6 +17,14 @@ public sealed interface Declaration {
   /** Returns whether this declares that the thing does not exist. */
   boolean isAbsent();
 
+  /** Returns whether this is an instance or settings, which a server holds only in memory. */
+  default boolean isConfiguration() {
+    return this instanceof Instance || this instanceof Settings;
+  }
+
+  /** Returns the declaration that the same thing does not exist. */
+  Declaration removal();
+
   /**
    * The version of a backend bundle.
    *
@@ -71,6 +79,11 @@ public sealed interface Declaration {
     public boolean isAbsent() {
       return origin == Origin.NONE;
     }
+
+    @Override
+    public Plugin removal() {
+      return absent(bundle);
+    }
   }
 
   /**
@@ -111,6 +124,11 @@ public sealed interface Declaration {
     public boolean isAbsent() {
       return pid.isEmpty();
     }
+
+    @Override
+    public Instance removal() {
+      return absent(name);
+    }
   }
 
   /** The shared keys of the configuration with a PID. */
@@ -141,6 +159,11 @@ public sealed interface Declaration {
     @Override
     public boolean isAbsent() {
       return values.isEmpty();
+    }
+
+    @Override
+    public Settings removal() {
+      return new Settings(pid, Map.of());
     }
   }
 

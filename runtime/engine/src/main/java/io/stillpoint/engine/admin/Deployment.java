@@ -2,7 +2,6 @@ package io.stillpoint.engine.admin;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -43,7 +42,4 @@ public interface Deployment {
    */
   String rollOut(
       Declarations basis, Declaration change, DeploymentTarget.Terms terms, @Nullable Path jar);
-
-  /** Completes once this server has tried to catch up, whatever the result. Does not block. */
-  CompletionStage<Void> firstPass();
 }

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.admin;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,13 +47,22 @@ public interface DeploymentTarget {
   Declaration capture(Declaration subject, Consumer<Path> jars);
 
   /**
-   * Applies a declaration durably. Idempotent.
+   * Applies a declaration. A plugin stays after a restart. Idempotent.
    *
    * @param jar the file of a plugin that has one, or else null
    */
   void apply(Declaration declaration, Terms terms, @Nullable Path jar);
 
-  /** Returns how this server's own files contradict a declaration that was applied, if they do. */
+  /**
+   * Returns the declarations of instances and settings that this server has applied. After a start,
+   * those are the ones in {@link Deployment#lastKnown}. Does not block.
+   */
+  List<Declaration> configured();
+
+  /** Lets a starting server become ready, because it has tried to catch up. Idempotent. */
+  void finishStart();
+
+  /** Returns how this server's own files contradict a plugin that was applied, if they do. */
   Optional<String> conflict(Declaration applied);
 
   /** Returns why this server has rolled a plugin back during its probation. */

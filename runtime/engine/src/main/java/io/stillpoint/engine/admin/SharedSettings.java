@@ -17,9 +17,16 @@ public interface SharedSettings {
   List<Map<String, String>> describe();
 
   /**
-   * Checks a whole configuration.
+   * Checks that a whole configuration can be loaded. Does not block.
    *
    * @throws IllegalArgumentException naming the invalid keys
    */
   void validate(Map<String, String> values);
+
+  /**
+   * Checks that a change of a valid configuration would work on this server. May block.
+   *
+   * @throws AdminException if it would not
+   */
+  void probe(Map<String, String> before, Map<String, String> after);
 }

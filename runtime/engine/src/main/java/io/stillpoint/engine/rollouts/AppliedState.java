@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What one server has done with the declarations.
+ * What one server has done with the declarations of plugins.
  *
  * @param applied by key, those that it has applied completely
  * @param originals by key, what it ran before a key's first rollout, in case that is reverted

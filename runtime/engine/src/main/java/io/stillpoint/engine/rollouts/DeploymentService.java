@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DetachedTask;
 import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.record.DeploymentStore;
@@ -23,8 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.felix.hc.api.HealthCheck;
@@ -67,8 +66,11 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private final Scheduler scheduler;
 
   private final AtomicBoolean reconciling = new AtomicBoolean();
-  private final CompletableFuture<Void> firstPass = new CompletableFuture<>();
+
   private final Consumer<String> instanceListener = this::onInstanceChanged;
+
+  /** Whether this server has yet to make its first attempt to catch up. */
+  private volatile boolean starting = true;
 
   /** Whether this server has run all that is declared at some time since it started. */
   private volatile boolean caughtUp;
@@ -89,13 +91,15 @@ public final class DeploymentService implements Deployment, HealthCheck {
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
       @Reference DeploymentStore store,
+      @Reference LocalState local,
       @Reference JobMonitor monitor) {
     this.backends = backends;
     this.metadata = metadata;
     this.store = store;
     JarRepository jars = JarRepository.of(context, metadata);
     reconciler =
-        new Reconciler(backends.clock(), metadata, servers, store, jars, this::requireTarget);
+        new Reconciler(
+            backends.clock(), metadata, servers, store, local, jars, this::requireTarget);
     jobs = new RolloutJobs(backends.clock(), metadata, servers, store, jars);
     runner = monitor.newRunner(jobs, Scheduler.elastic(backends.clock(), "rollout", 1), JOB_LEASE);
     scheduler = new Scheduler(backends.clock(), "deployment", 2);
@@ -109,7 +113,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   private void onInstanceChanged(String instance) {
-    if (!firstPass.isDone() && metadata.isHome(instance)) {
+    if (starting && metadata.isHome(instance)) {
       scheduler.schedule(this::check, Duration.ZERO);
     }
   }
@@ -118,18 +122,17 @@ public final class DeploymentService implements Deployment, HealthCheck {
     try {
       check();
     } finally {
-      boolean busy = !firstPass.isDone() || store.known().content().active().isPresent();
+      boolean busy = starting || store.known().content().active().isPresent();
       scheduler.schedule(this::poll, busy && store.isReachable() ? BUSY_INTERVAL : IDLE_INTERVAL);
     }
   }
 
   private void check() {
-    if (!firstPass.isDone() && !backends.isServing(metadata.home())) {
+    if (starting && !backends.isServing(metadata.home())) {
       return;
     }
     store.tryRead();
-    boolean lacksTarget = target == null && !store.known().equals(Revision.NONE);
-    if (!lacksTarget && reconciling.compareAndSet(false, true)) {
+    if (target != null && reconciling.compareAndSet(false, true)) {
       scheduler.schedule(this::reconcile, Duration.ZERO);
     }
   }
@@ -137,7 +140,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private void reconcile() {
     try {
       boolean current = store.isReachable() && store.refusal().isEmpty();
-      reconciler.reconcile(!firstPass.isDone());
+      reconciler.reconcile(starting);
       if (current && reconciler.failures().isEmpty()) {
         caughtUp = true;
       }
@@ -147,8 +150,17 @@ public final class DeploymentService implements Deployment, HealthCheck {
     } catch (StorageException | ServiceException | AdminException e) {
       LOG.debug("Cannot follow the deployment now: {}", e.getMessage());
     } finally {
-      firstPass.complete(null);
+      starting = false;
       reconciling.set(false);
+      finishStart();
+    }
+  }
+
+  private void finishStart() {
+    try {
+      requireTarget().finishStart();
+    } catch (AdminException e) {
+      LOG.debug("The next pass will finish the start: {}", e.getMessage());
     }
   }
 
@@ -227,11 +239,6 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   @Override
-  public CompletionStage<Void> firstPass() {
-    return firstPass.minimalCompletionStage();
-  }
-
-  @Override
   public Result execute() {
     // A server that has been serving stays ready, or one bad record would take all of them out.
     Result.Status behind = caughtUp ? Result.Status.WARN : Result.Status.CRITICAL;
@@ -266,7 +273,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
     }
     DeploymentTarget server = target;
     if (server != null) {
-      reconciler.applied().stream()
+      reconciler.appliedPlugins().stream()
           .flatMap(applied -> server.conflict(applied).stream())
           .forEach(conflict -> log.add(new ResultLog.Entry(Result.Status.WARN, conflict)));
     }

@@ -6,6 +6,7 @@ import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.record.DeploymentRecord;
@@ -66,7 +67,7 @@ final class Reconciler {
   private final Supplier<DeploymentTarget> target;
   private final EngineClock clock;
   private final String self;
-  private final LocalFile<AppliedState> state;
+  private final LocalState.Section<AppliedState> state;
   private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
 
   /** The result of this server's last turn since it started. Guarded by this. */
@@ -77,6 +78,7 @@ final class Reconciler {
       Metadata metadata,
       ServerRegistry servers,
       DeploymentStore store,
+      LocalState local,
       JarRepository jars,
       Supplier<DeploymentTarget> target) {
     this.clock = clock;
@@ -85,9 +87,7 @@ final class Reconciler {
     this.jars = jars;
     this.target = target;
     self = servers.id();
-    state =
-        new LocalFile<>(
-            jars.folder().resolveSibling("applied.json"), AppliedState.CODEC, AppliedState.EMPTY);
+    state = local.section("plugins", AppliedState.CODEC, AppliedState.EMPTY);
   }
 
   /** Does not block. */
@@ -96,7 +96,7 @@ final class Reconciler {
   }
 
   /** Does not block. */
-  Collection<Declaration> applied() {
+  Collection<Declaration> appliedPlugins() {
     return state.get().applied().values();
   }
 
@@ -151,19 +151,22 @@ final class Reconciler {
         wanted.values().stream()
             .sorted(Comparator.comparing(Reconciler::precedence).thenComparing(Declaration::key))
             .toList()) {
-      if (!applied().contains(declaration)) {
+      if (!appliedPlugins().contains(declaration)
+          && !target.get().configured().contains(declaration)) {
         catchUp(record, declaration, starting);
       }
     }
     record.declared().keySet().forEach(key -> state.set(state.get().withoutOriginal(key)));
     turn.ifPresent(rollout -> takeTurn(record, rollout));
-    for (Declaration applied : applied()) {
+    for (Declaration applied : appliedPlugins()) {
       target.get().withdrawal(applied).ifPresent(reason -> withdraw(applied, reason));
     }
   }
 
   private Map<String, Declaration> wanted(DeploymentRecord record) {
     Map<String, Declaration> wanted = new HashMap<>(state.get().originals());
+    // What the record does not mention goes, as after a first rollout that was reverted.
+    target.get().configured().forEach(held -> wanted.put(held.key(), held.removal()));
     wanted.putAll(record.declaredFor(self));
     return wanted;
   }
@@ -235,20 +238,28 @@ final class Reconciler {
   }
 
   private void apply(DeploymentRecord record, Declaration declaration, Terms terms) {
-    String key = declaration.key();
     try {
-      Path jar = JarRepository.digestOf(declaration).map(jars::fetch).orElse(null);
-      if (!record.declared().containsKey(key) && !state.get().originals().containsKey(key)) {
-        state.set(state.get().withOriginal(target.get().capture(declaration, jars::add)));
+      if (declaration.isConfiguration()) {
+        target.get().apply(declaration, terms, null);
+      } else {
+        applyPlugin(record, declaration, terms);
       }
-      // After a crash from here on, the server may run either version, and must apply one again.
-      state.set(state.get().withoutApplied(key));
-      target.get().apply(declaration, terms, jar);
     } catch (AdminException e) {
       audit(declaration, AuditEvent.Result.FAILED, Throwables.message(e));
       throw e;
     }
     audit(declaration, AuditEvent.Result.DONE, JarRepository.digestOf(declaration).orElse(""));
+  }
+
+  private void applyPlugin(DeploymentRecord record, Declaration declaration, Terms terms) {
+    String key = declaration.key();
+    Path jar = JarRepository.digestOf(declaration).map(jars::fetch).orElse(null);
+    if (!record.declared().containsKey(key) && !state.get().originals().containsKey(key)) {
+      state.set(state.get().withOriginal(target.get().capture(declaration, jars::add)));
+    }
+    // After a crash from here on, the server may run either version, and must apply one again.
+    state.set(state.get().withoutApplied(key));
+    target.get().apply(declaration, terms, jar);
     boolean isOriginal = !record.declaredFor(self).containsKey(key);
     state.set(isOriginal ? state.get().withoutOriginal(key) : state.get().withApplied(declaration));
     jars.retainLocally(

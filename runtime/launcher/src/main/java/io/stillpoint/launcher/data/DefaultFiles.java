@@ -3,7 +3,6 @@ package io.stillpoint.launcher.data;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.server.config.ConfigurationFile;
-import io.stillpoint.server.config.ConfigurationFolders;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.concurrent.Failures;
 import java.io.IOException;
@@ -90,11 +89,11 @@ public final class DefaultFiles {
    *
    * @throws LaunchException if there is none, and a file that might define it is unreadable
    */
-  public static List<String> definitions(Path etc, String instance) throws LaunchException {
+  private static List<String> definitions(Path etc, String instance) throws LaunchException {
     List<String> pids = new ArrayList<>();
     IOException unreadable = null;
     try {
-      for (Path path : new ConfigurationFolders(etc, System::getProperty).list()) {
+      for (Path path : ConfigurationFile.list(etc)) {
         try {
           ConfigurationFile file = new ConfigurationFile(path.getFileName().toString(), read(path));
           if (file.instance().equals(instance)) {

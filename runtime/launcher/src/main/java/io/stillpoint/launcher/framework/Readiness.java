@@ -1,9 +1,9 @@
 package io.stillpoint.launcher.framework;
 
-import io.stillpoint.launcher.data.DefaultFiles;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.SuppliedKey;
 import io.stillpoint.support.concurrent.Threads;
@@ -50,8 +50,9 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private static final String REQUEST_HANDLER = "io.stillpoint.engine.request.RequestHandler";
   private static final String SERVING_INSTANCES = "io.stillpoint.engine.admin.ServingInstances";
 
-  /** Selects the service that the plugins bundle registers while the server catches up. */
-  private static final String CATCHING_UP = "(stillpoint.catchingUp=true)";
+  /** Selects the status that the plugins bundle publishes while the server catches up. */
+  private static final String CATCHING_UP =
+      "(" + ConfigurationStatus.PID + "=" + ConfigurationProperties.STARTUP_PID + ")";
 
   private final BundleContext context;
   private final Bundle framework;
@@ -306,7 +307,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
                         .getAttributes()
                         .getOrDefault("pid", backend.getRevision().getSymbolicName()))
             .collect(Collectors.toSet());
-    return DefaultFiles.definitions(Path.of(etc), home).stream().anyMatch(pids::contains);
+    return StartupSettings.pidOf(home, Path.of(etc), context).stream().anyMatch(pids::contains);
   }
 
   private String missingHomeAdvice() {
@@ -388,10 +389,9 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
               + withReason(aboutHome(instances, "stillpoint.engine.problems")));
     }
     State keys = keys();
-    boolean catchingUp = find(null, CATCHING_UP) != null;
-    return keys.ready() && catchingUp
-        ? new State(
-            ExitStatus.STORAGE, false, "the plugins, instances and settings of the deployment")
+    ServiceReference<?> catchingUp = find(null, CATCHING_UP);
+    return keys.ready() && catchingUp != null
+        ? new State(ExitStatus.STORAGE, false, text(catchingUp, ConfigurationStatus.PROBLEM))
         : keys;
   }
 

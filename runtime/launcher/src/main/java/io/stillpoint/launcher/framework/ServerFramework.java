@@ -38,16 +38,19 @@ public final class ServerFramework {
   private static final Logger LOG = LoggerFactory.getLogger(ServerFramework.class);
 
   private final Framework framework;
-  private final ConfigurationLoader loader;
+  private final StartupSettings startupSettings;
   private final List<BundleFile> bundles;
   private final int startLevel;
   private final FrameworkMonitor monitor = new FrameworkMonitor();
   private volatile boolean startTimedOut;
 
   private ServerFramework(
-      Framework framework, ConfigurationLoader loader, List<BundleFile> bundles, int startLevel) {
+      Framework framework,
+      StartupSettings startupSettings,
+      List<BundleFile> bundles,
+      int startLevel) {
     this.framework = framework;
-    this.loader = loader;
+    this.startupSettings = startupSettings;
     this.bundles = bundles;
     this.startLevel = startLevel;
   }
@@ -72,12 +75,12 @@ public final class ServerFramework {
       throw new LaunchException(
           ExitStatus.STORAGE, folder.cache() + " cannot be cleared: " + e.getMessage());
     }
-    ConfigurationLoader loader = new ConfigurationLoader(folder.etc());
-    properties.put(FelixConstants.SYSTEMBUNDLE_ACTIVATORS_PROP, List.of(loader));
+    StartupSettings startupSettings = new StartupSettings(folder.etc());
+    properties.put(FelixConstants.SYSTEMBUNDLE_ACTIVATORS_PROP, List.of(startupSettings));
     int highest =
         distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
     return new ServerFramework(
-        new FrameworkFactory().newFramework(properties), loader, bundles, highest);
+        new FrameworkFactory().newFramework(properties), startupSettings, bundles, highest);
   }
 
   private static List<BundleFile> bundlesToInstall(Distribution distribution, DataFolder folder)
@@ -154,6 +157,7 @@ public final class ServerFramework {
       context.addBundleListener((SynchronousBundleListener) FrameworkCache::deleteTemporaryFiles);
       new OsgiLog(context).open();
       progress.publish(context);
+      startupSettings.requireUnambiguous(context);
       for (BundleFile file : bundles) {
         progress.waitingFor("the installation of " + file.jar().getFileName(), ExitStatus.FAILED);
         install(context, file);
@@ -176,7 +180,7 @@ public final class ServerFramework {
       throw e;
     }
     if (!isStopping()) {
-      loader.requireLoaded();
+      startupSettings.requireLoaded();
       checkStarted();
     }
   }

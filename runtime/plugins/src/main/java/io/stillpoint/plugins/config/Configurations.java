@@ -1,25 +1,22 @@
 package io.stillpoint.plugins.config;
 
-import static io.stillpoint.server.config.ConfigurationFile.ANY_BUNDLE;
-import static io.stillpoint.server.config.ConfigurationFile.URI_PROPERTY;
+import static io.stillpoint.server.config.ConfigurationProperties.ANY_BUNDLE;
 
-import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.storage.StorageEngine;
-import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.Owner;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.support.config.ConfigurationStatus;
+import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Dictionary;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -30,16 +27,17 @@ import org.osgi.service.cm.ConfigurationAdmin;
  * Reads and changes the running configuration, which Config Admin holds. Components receive a
  * change asynchronously, in order. Thread safe.
  */
-record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc) {
-  /** A configuration, and the contents of the file when it was applied. */
-  record Running(Configuration configuration, String pid, ConfigurationFile file) {}
+record Configurations(BundleContext context, ConfigurationAdmin admin) {
+  /** A configuration, and the definition that it holds. */
+  record Running(Configuration configuration, String pid, Definition definition) {}
 
-  /** Returns the configurations that came from files. */
-  List<Running> running() throws IOException {
-    List<Running> all = new ArrayList<>();
-    for (Configuration configuration : list("(" + URI_PROPERTY + "=*)")) {
+  /** Returns the configurations that have an owner, which a trial has not. */
+  Map<Subject, Running> running() throws IOException {
+    Map<Subject, Running> all = new TreeMap<>();
+    for (Configuration configuration : list("(" + ConfigurationProperties.OWNER + "=*)")) {
       try {
-        all.add(describe(configuration));
+        Running running = describe(configuration);
+        all.put(running.definition().subject(), running);
       } catch (IllegalStateException e) {
         // Another thread has just deleted it.
       }
@@ -49,38 +47,58 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
 
   private static Running describe(Configuration configuration) {
     Dictionary<String, Object> properties = configuration.getProperties();
-    Map<String, String> values = new HashMap<>();
-    Collections.list(properties.keys())
-        .forEach(key -> values.put(key, properties.get(key).toString().strip()));
-    String name = Path.of(URI.create(values.remove(URI_PROPERTY))).getFileName().toString();
-    values.remove(ConfigurationAdmin.SERVICE_FACTORYPID);
-    values.remove(Constants.SERVICE_PID);
-    return new Running(configuration, configuration.getPid(), new ConfigurationFile(name, values));
+    Owner owner =
+        new Owner(
+            Owner.Kind.valueOf((String) properties.get(ConfigurationProperties.OWNER_KIND)),
+            (String) properties.get(ConfigurationProperties.OWNER));
+    String pid = configuration.getPid();
+    String factoryPid = configuration.getFactoryPid();
+    Map<String, String> values = ConfigurationProperties.decode(FrameworkUtil.asMap(properties));
+    return new Running(
+        configuration,
+        pid,
+        new Definition(owner, factoryPid == null ? pid : factoryPid, factoryPid != null, values));
   }
 
-  /** Applies a file, and returns its configuration. */
-  Running add(ConfigurationFile file) throws IOException {
-    Configuration configuration =
-        file.hasLabel()
-            ? admin.createFactoryConfiguration(file.pid(), ANY_BUNDLE)
-            : admin.getConfiguration(file.pid(), ANY_BUNDLE);
-    configuration.update(FrameworkUtil.asDictionary(file.properties(etc)));
-    return new Running(configuration, configuration.getPid(), file);
+  /** Applies a definition. An instance gets a PID that no earlier configuration has had. */
+  Running add(Definition definition) throws IOException {
+    return update(
+        definition.factory()
+            ? admin.createFactoryConfiguration(definition.pid(), ANY_BUNDLE)
+            : admin.getConfiguration(definition.pid(), ANY_BUNDLE),
+        definition);
   }
 
-  /** Applies a file in place of another. An instance's component always restarts. */
-  Running replace(Running old, ConfigurationFile file) throws IOException {
-    if (old.file().hasLabel() || !old.pid().equals(file.pid())) {
+  /** Applies a definition at a start, when an instance's PID can still be named after it. */
+  void addFirst(Definition definition) throws IOException {
+    if (definition.factory() && InstanceKeys.NAME.parse(definition.instance()).isPresent()) {
+      update(
+          admin.getFactoryConfiguration(definition.pid(), definition.instance(), ANY_BUNDLE),
+          definition);
+    } else {
+      add(definition);
+    }
+  }
+
+  private static Running update(Configuration configuration, Definition definition)
+      throws IOException {
+    configuration.update(FrameworkUtil.asDictionary(definition.properties()));
+    return new Running(configuration, configuration.getPid(), definition);
+  }
+
+  /** Applies a definition in place of another. An instance's component always restarts. */
+  Running replace(Running old, Definition definition) throws IOException {
+    if (definition.factory() || !old.pid().equals(definition.pid())) {
       old.configuration().delete();
     }
-    return add(file);
+    return add(definition);
   }
 
   /** Starts a {@linkplain ConfigurationStatus#TRIAL_FILTER trial}, which the caller must delete. */
-  Configuration startTrial(ConfigurationFile file, boolean validateOnly) throws IOException {
+  Configuration startTrial(Definition definition, boolean validateOnly) throws IOException {
     Configuration trial =
-        admin.getFactoryConfiguration(file.pid(), ".trial." + System.nanoTime(), ANY_BUNDLE);
-    Map<String, Object> properties = new HashMap<>(file.values());
+        admin.getFactoryConfiguration(definition.pid(), ".trial." + System.nanoTime(), ANY_BUNDLE);
+    Map<String, Object> properties = ConfigurationProperties.encode(definition.values());
     if (validateOnly) {
       properties.put(ConfigurationStatus.VALIDATE_ONLY, true);
     }
@@ -117,10 +135,21 @@ record Configurations(BundleContext context, ConfigurationAdmin admin, Path etc)
   }
 
   /** Returns the storage service of an instance, whatever its status. A trial does not count. */
-  Optional<ServiceReference<StorageEngine>> storage(String instance) {
+  Optional<StorageService> storage(String instance) {
+    return storages().stream().filter(service -> service.instance().equals(instance)).findAny();
+  }
+
+  /** Returns whether an active bundle reads the configurations of a factory PID. */
+  boolean hasBackend(String pid) {
+    return Stream.of(context.getBundles())
+        .flatMap(bundle -> BackendBundle.declaredBy(bundle).stream())
+        .anyMatch(backend -> backend.isActive() && backend.pid().equals(pid));
+  }
+
+  List<StorageService> storages() {
     return services(StorageEngine.class, "(!" + ConfigurationStatus.TRIAL_FILTER + ")").stream()
-        .filter(service -> instance.equals(service.getProperty(BackendProperties.INSTANCE)))
-        .findAny();
+        .map(StorageService::new)
+        .toList();
   }
 
   <S> List<ServiceReference<S>> services(Class<S> type, @Nullable String filter) {

@@ -2,6 +2,7 @@ package io.stillpoint.plugins.config;
 
 import io.stillpoint.plugins.Owner;
 import io.stillpoint.server.config.ConfigurationFile;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.support.config.InstanceKeys;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,6 +32,30 @@ public record Definition(Owner owner, String pid, boolean factory, Map<String, S
 
   static Definition of(ConfigurationFile file) {
     return new Definition(Owner.file(file.toString()), file.pid(), file.hasLabel(), file.values());
+  }
+
+  /** Returns what Config Admin is to hold. */
+  public Map<String, Object> properties() {
+    Map<String, Object> properties = ConfigurationProperties.encode(values);
+    properties.put(ConfigurationProperties.OWNER, owner.name());
+    properties.put(ConfigurationProperties.OWNER_KIND, owner.kind().name());
+    return properties;
+  }
+
+  /** Returns whether another owner defines the same. */
+  boolean agreesWith(Definition other) {
+    return pid.equals(other.pid) && values.equals(other.values);
+  }
+
+  /** Returns this definition for a component that must not run. */
+  Definition disabled(String reason) {
+    Map<String, String> marked = new HashMap<>(values);
+    marked.put(ConfigurationProperties.DISABLED, reason);
+    return new Definition(owner, pid, factory, marked);
+  }
+
+  boolean isDisabled() {
+    return values.containsKey(ConfigurationProperties.DISABLED);
   }
 
   /** Returns the name of the instance, or an empty string. */

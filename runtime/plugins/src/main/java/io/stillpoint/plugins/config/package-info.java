@@ -1,5 +1,5 @@
 /**
- * Applies changes in {@code etc/} to a running server, unless they would harm it (OPS-5). The
- * launcher loads the folder at startup. See docs/operating/configuration.md.
+ * Reads the files, the options and the declarations into one model (OPS-24), and applies the
+ * changes that would not harm the server (OPS-5). See docs/operating/configuration.md.
  */
 package io.stillpoint.plugins.config;

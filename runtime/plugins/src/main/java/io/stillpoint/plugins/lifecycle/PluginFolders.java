@@ -3,7 +3,6 @@ package io.stillpoint.plugins.lifecycle;
 import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.server.config.ConfigurationFile;
-import io.stillpoint.server.config.ConfigurationFolders;
 import io.stillpoint.support.config.InstanceKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,7 +77,7 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path 
   List<String> configuredInstances(String pid) {
     Set<String> names = new TreeSet<>();
     try {
-      for (Path file : new ConfigurationFolders(etc, System::getProperty).list()) {
+      for (Path file : ConfigurationFile.list(etc)) {
         if (file.getFileName().toString().startsWith(pid + "-")) {
           instance(file).ifPresent(names::add);
         }

@@ -1,5 +1,6 @@
 package io.stillpoint.plugins.shared;
 
+import io.stillpoint.api.storage.Change;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.Declaration.Instance;
@@ -12,23 +13,22 @@ import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.SharedSettings;
 import io.stillpoint.plugins.BackendBundle;
 import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.Owner;
 import io.stillpoint.plugins.SettingDescription;
 import io.stillpoint.plugins.SharedConfiguration;
-import io.stillpoint.plugins.config.ConfigurationWatcher;
+import io.stillpoint.plugins.config.ConfigurationModel;
+import io.stillpoint.plugins.config.ConfigurationReconciler;
+import io.stillpoint.plugins.config.Definition;
+import io.stillpoint.plugins.config.InstanceTester;
+import io.stillpoint.plugins.config.SettingsCatalog;
+import io.stillpoint.plugins.config.Subject;
 import io.stillpoint.plugins.lifecycle.PluginManager;
-import io.stillpoint.server.config.ConfigurationFile;
 import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.InstanceKeys;
-import java.io.IOException;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -38,52 +38,86 @@ import org.osgi.service.component.annotations.Reference;
 public final class ConfigurationAdministrator implements SharedConfiguration {
   private static final Terms TERMS = new Terms(Occasion.CHANGE, false);
 
-  /** Excludes the keys with which Config Admin and Declarative Services are steered. */
-  private static final Pattern KEY =
-      Pattern.compile(
-          "(?i)(?!instance$|service\\.|component\\.|osgi\\.|felix\\.|stillpoint\\.)\\w[\\w.*-]{0,299}");
-
-  private static final Pattern VALUE = Pattern.compile("\\P{Cntrl}{0,2000}");
-  private static final Pattern SECRET_KEY =
-      Pattern.compile("(?i).*(password|secret|secretKey|encryptionKey|token)");
-  private static final Pattern EMBEDDED_SECRET = Pattern.compile("(?i)://[^/]*@|password=");
-
   @Reference Deployment deployment;
   @Reference PluginManager plugins;
   @Reference BackendBundles bundles;
-  @Reference ConfigurationWatcher watcher;
+  @Reference ConfigurationReconciler reconciler;
+  @Reference DeclaredConfiguration declared;
+  @Reference ConfigurationListing listing;
+  @Reference InstanceTester tester;
+  @Reference HomeFiles homeFiles;
   @Reference SettingsCatalog catalog;
   @Reference ChangeGuard guard;
   @Reference InstanceChecks checks;
 
   @Override
-  public List<SharedInstance> instances() {
-    return deployment.lastKnown().current().values().stream()
-        .filter(each -> each instanceof Instance && !each.isAbsent())
-        .map(Instance.class::cast)
-        .map(
-            each ->
-                new SharedInstance(
-                    each.name(),
-                    backendOf(each).map(BackendBundle::backend).orElse(each.pid()),
-                    new TreeMap<>(each.settings())))
-        .sorted(Comparator.comparing(SharedInstance::name))
-        .toList();
+  public List<InstanceSummary> instances() {
+    return listing.instances();
   }
 
   @Override
   public String addInstance(String name, String backend, Edit edit) {
+    declared.requireNoLocalOwner(name);
+    requireNotHome(name);
     Declarations basis = deployment.readForChange();
     if (find(basis, name).isPresent()) {
       throw new AdminException("The instance '" + name + "' exists; use instance:change.");
     }
-    return deployment.rollOut(basis, tested(blank(name, backend), edit), TERMS, null);
+    return rollOut(basis, tested(blank(name, backend), edit));
   }
 
   @Override
-  public String changeInstance(String name, Edit edit) {
+  public Change changeInstance(String name, Edit edit) {
+    Optional<Definition> home = homeFile(name, edit);
+    if (home.isPresent()) {
+      tested(home.get(), edit);
+      homeFiles.change(home.get(), edit);
+      return new Change.Written(home.get().owner());
+    }
+    declared.requireNoLocalOwner(name);
+    requireNotHome(name);
     Declarations basis = deployment.readForChange();
-    return deployment.rollOut(basis, tested(require(basis, name), edit), TERMS, null);
+    return new Change.RolledOut(rollOut(basis, tested(require(basis, name), edit)));
+  }
+
+  /** Returns the definition of an instance if it is the home, and one file owns it. */
+  private Optional<Definition> homeFile(String name, Edit edit) {
+    ConfigurationModel model = reconciler.readModel();
+    Subject subject = Subject.instance(name);
+    Optional<Definition> file =
+        model
+            .localDefinition(subject)
+            .filter(local -> guard.isHome(name) && local.owner().kind() == Owner.Kind.FILE);
+    if (file.isPresent()) {
+      if (edit.remote()) {
+        throw new AdminException(
+            "The home's connection is in "
+                + file.get()
+                + ", which only a shell on the server's machine may change.");
+      }
+      model.conflicts().stream()
+          .filter(
+              conflict -> conflict.subject().equals(subject) && conflict.owners().get(1).isLocal())
+          .findAny()
+          .ifPresent(
+              conflict -> {
+                throw new AdminException(conflict.describe() + " Keep only one.");
+              });
+    }
+    return file;
+  }
+
+  private void requireNotHome(String name) {
+    if (guard.isHome(name)) {
+      throw new AdminException(
+          "'%s' is the home, whose connection must be local. Run home:move --to %<s, which writes its file."
+              .formatted(name));
+    }
+  }
+
+  private String rollOut(Declarations basis, Definition instance) {
+    return deployment.rollOut(
+        basis, new Instance(instance.instance(), instance.pid(), instance.settings()), TERMS, null);
   }
 
   @Override
@@ -91,14 +125,9 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     if (backend.isPresent()) {
       tested(blank(name, backend.get()), edit);
     } else if (!edit.set().isEmpty() || !edit.unset().isEmpty()) {
-      tested(require(deployment.lastKnown(), name), edit);
+      tested(homeFile(name, edit).orElseGet(() -> require(deployment.lastKnown(), name)), edit);
     } else {
-      checks
-          .probe(name)
-          .ifPresent(
-              problem -> {
-                throw new AdminException(problem);
-              });
+      DeclaredConfiguration.failOn(checks.probe(name));
     }
   }
 
@@ -106,29 +135,29 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
   public String removeInstance(String name) {
     Declarations basis = deployment.readForChange();
     require(basis, name);
-    guard
-        .removalProblem(name)
-        .ifPresent(
-            problem -> {
-              throw new AdminException(problem);
-            });
-    watcher
-        .values(ServerKeys.PID)
-        .forEach(
-            (key, value) -> {
-              if (ServerKeys.placesTables(key) && value.equals(name)) {
-                throw new AdminException(
-                    "The setting "
-                        + key
-                        + " places new tables on '"
-                        + name
-                        + "'. Change it first.");
-              }
-            });
+    requireNotHome(name);
+    declared.check(Instance.absent(name));
     return deployment.rollOut(basis, Instance.absent(name), TERMS, null);
   }
 
-  private Instance blank(String name, String backend) {
+  @Override
+  public Optional<String> adoptHome(String name) {
+    if (find(deployment.lastKnown(), name).isEmpty()) {
+      writeHomeFiles(name);
+      return Optional.empty();
+    }
+    // Each server writes the instance's file when it applies this.
+    String job = deployment.rollOut(deployment.readForChange(), Instance.absent(name), TERMS, null);
+    writeHomeFiles(name);
+    return Optional.of(job);
+  }
+
+  private void writeHomeFiles(String name) {
+    homeFiles.adopt(name);
+    reconciler.apply(Subject.settings(ServerKeys.PID));
+  }
+
+  private Definition blank(String name, String backend) {
     if (InstanceKeys.NAME.parse(name).isEmpty()) {
       throw new AdminException(
           "For the name of an instance, use " + InstanceKeys.NAME.allowed() + ".");
@@ -138,44 +167,34 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
       throw new AdminException(
           "No file can be named after the PID of the backend " + backend + ".");
     }
-    return new Instance(name, pid, Map.of());
+    return Definition.ofInstance(Owner.DEPLOYMENT, pid, name, Map.of());
   }
 
   /** Returns an instance with changed settings, which have been tried. */
-  private Instance tested(Instance before, Edit edit) {
-    BackendBundle backend =
-        backendOf(before)
+  private Definition tested(Definition before, Edit edit) {
+    String name = before.instance();
+    List<SettingDescription> keys =
+        bundles
+            .withPid(before.pid())
             .filter(BackendBundle::isActive)
             .orElseThrow(
                 () ->
                     new AdminException(
-                        "The backend of '"
-                            + before.name()
-                            + "' is not running; see backend:list."));
-    List<SettingDescription> declared = backend.settings();
-    Instance after =
-        new Instance(before.name(), before.pid(), edited(before.settings(), edit, declared));
+                        "The backend of '" + name + "' is not running; see backend:list."))
+            .settings();
+    Definition after =
+        Definition.ofInstance(
+            before.owner(), before.pid(), name, SettingTexts.edited(before.settings(), edit, keys));
     // The test would already send the secrets.
     if (edit.remote()) {
-      policy().checkInstance(declared, before.settings(), after.settings());
+      policy().checkInstance(keys, before.settings(), after.settings());
     }
-    String file =
-        watcher.folders().sharedInstance(after.pid(), after.name()).getFileName().toString();
-    try {
-      Optional<String> problem =
-          watcher.test(new ConfigurationFile(file, ServerTarget.valuesOf(after)));
-      if (problem.isPresent()) {
-        throw new AdminException(
-            "The test of '" + after.name() + "' failed, and nothing was saved: " + problem.get());
-      }
-      return after;
-    } catch (IOException e) {
-      throw new AdminException("Cannot test '" + after.name() + "': " + e.getMessage());
-    }
-  }
-
-  private Optional<BackendBundle> backendOf(Instance instance) {
-    return bundles.all().stream().filter(each -> each.pid().equals(instance.pid())).findAny();
+    DeclaredConfiguration.failOn(
+        tester
+            .findProblem(after)
+            .map(
+                problem -> "The test of '" + name + "' failed, and nothing was saved: " + problem));
+    return after;
   }
 
   private static Optional<Instance> find(Declarations declarations, String name) {
@@ -183,106 +202,63 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
         .filter(each -> !each.isAbsent());
   }
 
-  private static Instance require(Declarations declarations, String name) {
-    return find(declarations, name)
-        .orElseThrow(
-            () ->
-                new AdminException(
-                    "There is no shared instance '"
-                        + name
-                        + "'; see instance:list. If a file in etc/ defines it, change that file."));
+  private Definition require(Declarations declarations, String name) {
+    Optional<Instance> found = find(declarations, name);
+    if (found.isEmpty()) {
+      declared.requireNoLocalOwner(name);
+      throw new AdminException("There is no instance '" + name + "'; see instance:list.");
+    }
+    return ConfigurationReconciler.definitionOf(found.get());
   }
 
   @Override
-  public SortedMap<String, String> settings() {
-    SortedMap<String, String> all = new TreeMap<>();
-    catalog.all().forEach(owner -> all.putAll(valuesOf(deployment.lastKnown(), owner)));
-    return all;
+  public List<SettingSummary> settings() {
+    return listing.settings();
   }
 
   @Override
   public List<SettingDescription> describeSettings() {
     return catalog.all().stream()
-        .flatMap(owner -> catalog.describe(owner).stream())
+        .flatMap(component -> catalog.describe(component).stream())
         .filter(each -> each.role() != SettingDescription.Role.PER_SERVER)
         .toList();
   }
 
   @Override
   public String changeSettings(Edit edit) {
-    List<SharedSettings> owners =
+    List<SharedSettings> components =
         Stream.concat(edit.set().keySet().stream(), edit.unset().stream())
-            .map(catalog::ownerOf)
+            .map(catalog::componentOf)
             .distinct()
             .toList();
-    if (owners.size() != 1) {
+    if (components.size() != 1) {
       throw new AdminException("Change the backup settings and the others with separate commands.");
     }
-    SharedSettings owner = owners.get(0);
+    SharedSettings component = components.get(0);
     Declarations basis = deployment.readForChange();
-    Map<String, String> before = valuesOf(basis, owner);
-    Map<String, String> after = edited(before, edit, describeSettings());
+    Map<String, String> before = valuesOf(basis, component);
+    // Unsetting the deployment's value is how an operator leaves a key to a file.
+    Stream<String> claimed =
+        Stream.concat(
+            edit.set().keySet().stream(),
+            edit.unset().stream().filter(key -> !before.containsKey(key)));
+    declared.requireNoLocalOwner(
+        component, claimed.map(key -> key.substring(component.prefix().length())).toList());
+    Map<String, String> after = SettingTexts.edited(before, edit, describeSettings());
     if (edit.remote()) {
-      policy().checkChange(catalog.describe(owner), before, after);
+      policy().checkChange(catalog.describe(component), before, after);
     }
     Map<String, String> values = new HashMap<>();
-    after.forEach((key, value) -> values.put(key.substring(owner.prefix().length()), value));
-    Settings settings = new Settings(owner.pid(), values);
-    catalog.validate(settings);
+    after.forEach((key, value) -> values.put(key.substring(component.prefix().length()), value));
+    Settings settings = new Settings(component.pid(), values);
+    declared.check(settings);
     return deployment.rollOut(basis, settings, TERMS, null);
   }
 
-  private static Map<String, String> valuesOf(Declarations declarations, SharedSettings owner) {
-    return declarations.current().get(Settings.keyOf(owner.pid())) instanceof Settings settings
-        ? SettingsCatalog.withPrefix(owner, settings.values())
+  private static Map<String, String> valuesOf(Declarations declarations, SharedSettings component) {
+    return declarations.current().get(Settings.keyOf(component.pid())) instanceof Settings settings
+        ? SettingsCatalog.withPrefix(component, settings.values())
         : Map.of();
-  }
-
-  private static Map<String, String> edited(
-      Map<String, String> before, Edit edit, List<SettingDescription> declared) {
-    Map<String, String> after = new HashMap<>(before);
-    for (String key : edit.unset()) {
-      if (after.remove(key) == null) {
-        throw new AdminException(key + " is not set. Nothing was changed.");
-      }
-    }
-    edit.set()
-        .forEach(
-            (key, value) -> {
-              requireStorable(key, value.strip(), declared);
-              after.put(key, value.strip());
-            });
-    return after;
-  }
-
-  /** The errors omit the value, which may be a secret. */
-  private static void requireStorable(String key, String value, List<SettingDescription> declared) {
-    if (!KEY.matcher(key).matches() || !VALUE.matcher(value).matches()) {
-      throw new AdminException(
-          "A setting has a reserved or malformed key, or a value that is not one short line.");
-    }
-    Optional<SettingDescription> description =
-        declared.stream().filter(each -> each.covers(key)).findAny();
-    if (description.isEmpty() && !declared.isEmpty()) {
-      throw new AdminException(
-          key
-              + " cannot be set here. The keys are "
-              + declared.stream()
-                  .map(SettingDescription::key)
-                  .sorted()
-                  .collect(Collectors.joining(", "))
-              + ".");
-    }
-    boolean secret =
-        description
-            .map(each -> each.role() == SettingDescription.Role.SECRET)
-            .orElseGet(() -> SECRET_KEY.matcher(key).matches());
-    if ((secret && !RemotePolicy.isReference(value)) || EMBEDDED_SECRET.matcher(value).find()) {
-      throw new AdminException(
-          key + " must not contain a secret. Refer to secrets as file:PATH or env:NAME.");
-    } else if (value.contains("${")) {
-      throw new AdminException(key + " contains a variable, which only a file in etc/ can have.");
-    }
   }
 
   @Override
@@ -291,14 +267,10 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
   }
 
   private RemotePolicy policy() {
-    try {
-      return new RemotePolicy(
-          ServerKeys.SCHEMA
-              .read(watcher.folders().ownSettings(ServerKeys.PID))
-              .byName(ServerKeys.REMOTE)
-              .values());
-    } catch (IOException e) {
-      throw new AdminException("Cannot read etc/stillpoint.cfg: " + e.getMessage());
-    }
+    return new RemotePolicy(
+        ServerKeys.SCHEMA
+            .read(reconciler.readModel().settings(ServerKeys.PID))
+            .byName(ServerKeys.REMOTE)
+            .values());
   }
 }

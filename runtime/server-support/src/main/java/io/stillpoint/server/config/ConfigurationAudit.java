@@ -23,15 +23,16 @@ public final class ConfigurationAudit {
   }
 
   /** Records the keys in which a file differs from its old values, which are empty if it is new. */
-  public static void recordChange(Map<String, String> old, ConfigurationFile file, Result result) {
+  public static void recordChange(
+      String file, Map<String, String> old, Map<String, String> values, Result result) {
     String keys =
-        Stream.concat(old.keySet().stream(), file.values().keySet().stream())
-            .filter(key -> !Objects.equals(old.get(key), file.values().get(key)))
-            .map(key -> hasValue(old, key) || hasValue(file.values(), key) ? key : WITHOUT_VALUE)
+        Stream.concat(old.keySet().stream(), values.keySet().stream())
+            .filter(key -> !Objects.equals(old.get(key), values.get(key)))
+            .map(key -> hasValue(old, key) || hasValue(values, key) ? key : WITHOUT_VALUE)
             .distinct()
             .sorted()
             .collect(Collectors.joining(", "));
-    record(file.toString(), result, "Changed keys: " + keys);
+    record(file, result, "Changed keys: " + keys);
   }
 
   /**

@@ -19,36 +19,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The contents of a file in {@code etc/}. This is the only reader of such files. It accepts the
- * names and formats of Felix File Install, which OSGi users know. Immutable.
+ * The contents of a file in {@code etc/}. This is the only reader of such files. They are Java
+ * properties with variables, named as for Felix File Install. Immutable.
  *
  * @param name the file name: {@code PID.cfg}, or {@code FACTORY_PID-LABEL.cfg}
  * @param values the settings, without surrounding whitespace. They may contain secrets.
  */
 public record ConfigurationFile(String name, Map<String, String> values) {
-  /**
-   * The property of a configuration that holds the URI of its file. It has File Install's name,
-   * which existing backends know to ignore.
-   */
-  public static final String URI_PROPERTY = "felix.fileinstall.filename";
-
-  /** The location in Config Admin that lets any bundle receive a configuration. */
-  public static final String ANY_BUNDLE = "?";
-
-  /** Ends the name of a shared instance's file, which is not in {@code etc/}. */
-  static final String SHARED_INSTANCE = ".shared.cfg";
 
   /** Matches an innermost {@code ${name}}, {@code ${name:-default}} or {@code ${name:+other}}. */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{}]*?)(?::([-+])([^{}]*))?}");
 
-  /** Matches a value of File Install's typed format, such as {@code "main"} or {@code I"10"}. */
-  private static final Pattern TYPED = Pattern.compile("[A-Za-z]?\"(.*)\"");
-
-  /** Matches an array of that format, such as {@code ["a", "b"]}. */
-  private static final Pattern TYPED_ARRAY = Pattern.compile("[A-Za-z]?\\[\\s*\"(.*)\"[\\s,]*]");
-
   /** Some editors begin a file with this, which would become part of the first key. */
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
+  static final String BYTE_ORDER_MARK = "\uFEFF";
 
   /** What a decoder substitutes for bytes that are not UTF-8. */
   private static final String REPLACEMENT_CHARACTER = "\uFFFD";
@@ -59,7 +42,11 @@ public record ConfigurationFile(String name, Map<String, String> values) {
     values = Map.copyOf(values);
   }
 
-  /** Returns the configuration files of a folder, sorted. Hidden files are left out. */
+  /**
+   * Returns the configuration files of a folder, sorted. Hidden files are left out. Those in File
+   * Install's typed format are included, so that {@link #read} refuses them instead of nobody
+   * noticing.
+   */
   public static List<Path> list(Path etc) throws IOException {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> found = Files.newDirectoryStream(etc, "[!.]*.{cfg,config}")) {
@@ -78,6 +65,10 @@ public record ConfigurationFile(String name, Map<String, String> values) {
    */
   public static ConfigurationFile read(Path file, UnaryOperator<String> properties)
       throws IOException {
+    if (file.toString().endsWith(".config")) {
+      throw new IOException(
+          "Rename it to end in .cfg, and write its lines as KEY=VALUE without quotes.");
+    }
     Properties raw = new Properties();
     try {
       // Decodes leniently, because the encoding of a comment does not matter.
@@ -85,9 +76,7 @@ public record ConfigurationFile(String name, Map<String, String> values) {
       raw.load(new StringReader(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text));
       Map<String, String> values = new HashMap<>();
       raw.forEach((key, value) -> values.put(key.toString(), value.toString().strip()));
-      if (values.values().stream().allMatch(ConfigurationFile::isTyped)) {
-        values.replaceAll((key, value) -> untyped(value));
-      }
+
       Map<String, String> unsubstituted = Map.copyOf(values);
       UnaryOperator<String> lookup =
           name ->
@@ -112,20 +101,6 @@ public record ConfigurationFile(String name, Map<String, String> values) {
       throw new IllegalArgumentException(
           "The value of " + key + " is not valid UTF-8. Use UTF-8 for the file and its variables.");
     }
-  }
-
-  private static boolean isTyped(String value) {
-    return TYPED.matcher(value).matches() || TYPED_ARRAY.matcher(value).matches();
-  }
-
-  /** Converts a typed value to plain text, in which commas separate the elements of an array. */
-  private static String untyped(String value) {
-    Matcher array = TYPED_ARRAY.matcher(value);
-    String text =
-        array.matches()
-            ? array.group(1).replaceAll("\"\\s*,\\s*\"", ",")
-            : TYPED.matcher(value).replaceFirst("$1");
-    return text.replaceAll("\\\\(.)", "$1");
   }
 
   private static String substitute(String key, String value, UnaryOperator<String> lookup) {
@@ -170,19 +145,6 @@ public record ConfigurationFile(String name, Map<String, String> values) {
     return name.indexOf('-') > 0;
   }
 
-  /** Returns the part of the name after the first hyphen, or an empty string. */
-  public String label() {
-    return hasLabel() ? name.substring(name.indexOf('-') + 1, name.lastIndexOf('.')) : "";
-  }
-
-  /** Returns what Config Admin is to hold for this file: the values and {@link #URI_PROPERTY}. */
-  public Map<String, Object> properties(Path etc) {
-    Map<String, Object> properties = new HashMap<>(values);
-    Path file = name.endsWith(SHARED_INSTANCE) ? etc.resolveSibling(toString()) : etc.resolve(name);
-    properties.put(URI_PROPERTY, file.toFile().toURI().toString());
-    return properties;
-  }
-
   /** Returns the name of the instance that the file defines, or an empty string. */
   public String instance() {
     return values.getOrDefault(InstanceKeys.INSTANCE.key(), "");
@@ -191,10 +153,6 @@ public record ConfigurationFile(String name, Map<String, String> values) {
   /** Omits the values. */
   @Override
   public String toString() {
-    return folder() + "/" + name;
-  }
-
-  private String folder() {
-    return name.endsWith(SHARED_INSTANCE) ? ConfigurationFolders.SHARED : "etc";
+    return "etc/" + name;
   }
 }

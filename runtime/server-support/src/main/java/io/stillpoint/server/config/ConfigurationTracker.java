@@ -26,6 +26,7 @@ public final class ConfigurationTracker implements AutoCloseable {
   private final String pid;
   private boolean usable;
   private boolean started;
+  private Optional<String> ignored = Optional.empty();
 
   /** Creates a tracker without a problem. With a null context, it publishes nothing. */
   public ConfigurationTracker(@Nullable BundleContext context, String pid) {
@@ -38,10 +39,10 @@ public final class ConfigurationTracker implements AutoCloseable {
    * or a downgrade does not prevent the start.
    *
    * @param unknownKeys the result of {@link SettingValues#unknownKeys}
-   * @throws IllegalArgumentException if there are any, and a configuration was accepted before
+   * @throws IllegalArgumentException if a configuration was accepted before, and had other ones
    */
   public synchronized void requireKnown(Optional<String> unknownKeys) {
-    if (usable && unknownKeys.isPresent()) {
+    if (usable && unknownKeys.isPresent() && !unknownKeys.equals(ignored)) {
       throw new IllegalArgumentException(unknownKeys.get());
     }
   }
@@ -49,6 +50,7 @@ public final class ConfigurationTracker implements AutoCloseable {
   /** Records that the configuration is in effect, apart from any keys that a warning names. */
   public synchronized void accepted(Optional<String> ignoredKeys) {
     usable = true;
+    ignored = ignoredKeys;
     close();
     ignoredKeys.ifPresent(this::publish);
     auditIfChange(Result.DONE, ignoredKeys.orElse(""));
@@ -63,6 +65,14 @@ public final class ConfigurationTracker implements AutoCloseable {
   /** Records what the component must wait for before it can use its first configuration. */
   public synchronized void postponed(String reason) {
     publish(reason);
+  }
+
+  /**
+   * Records that the component has given up the settings that it had. The reconciler reports why.
+   */
+  public synchronized void disabled() {
+    usable = false;
+    close();
   }
 
   private void auditIfChange(Result result, String detail) {

@@ -30,7 +30,7 @@ class ConfigurationFileTest {
         read("a.b-c-d.e.cfg", "instance=${env:NOT_SET:-one} \npath=${data}/${instance}.db");
     assertEquals(Map.of("instance", "one", "path", "/srv/one.db"), file.values());
     assertEquals("a.b", file.pid());
-    assertEquals("c-d.e", file.label());
+    assertTrue(file.hasLabel());
   }
 
   @Test
@@ -42,10 +42,10 @@ class ConfigurationFileTest {
   }
 
   @Test
-  void readsTheTypedFormatAsText() throws IOException {
-    ConfigurationFile file =
-        read("a.config", "host=\"::1\"\nport=I\"80\"\nhosts=[ \\\n  \"a\", \\\n  \"b\", \\\n  ]\n");
-    assertEquals(Map.of("host", "::1", "port", "80", "hosts", "a,b"), file.values());
+  void refusesTheTypedFormat() {
+    String message =
+        assertThrows(IOException.class, () -> read("a.config", "port=I\"80\"")).getMessage();
+    assertTrue(message.contains("end in .cfg"), message);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.stillpoint.engine.backend.settings;
 
 import io.stillpoint.protocol.error.Throwables;
+import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.ConfigurationTracker;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.ServerKeys;
@@ -69,7 +70,8 @@ public final class SettingsSource {
     status.close();
   }
 
-  private synchronized void configure(Map<String, ?> configuration) {
+  private synchronized void configure(Map<String, ?> properties) {
+    Map<String, String> configuration = ConfigurationProperties.decode(properties);
     Optional<String> unknown = EngineSettings.SCHEMA.read(configuration).unknownKeys();
     Map<String, Object> effective = new HashMap<>(configuration);
     effective.putAll(overrides);

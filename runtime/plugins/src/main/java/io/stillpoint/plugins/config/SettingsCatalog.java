@@ -1,20 +1,20 @@
-package io.stillpoint.plugins.shared;
+package io.stillpoint.plugins.config;
 
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.SharedSettings;
 import io.stillpoint.plugins.SettingDescription;
-import io.stillpoint.plugins.config.ConfigurationWatcher;
 import io.stillpoint.support.concurrent.Failures;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
@@ -24,14 +24,13 @@ public final class SettingsCatalog {
   private final Map<String, List<SettingDescription>> descriptions = new ConcurrentHashMap<>();
 
   @Reference volatile List<SharedSettings> configurations;
-  @Reference ConfigurationWatcher watcher;
 
-  List<SharedSettings> all() {
+  public List<SharedSettings> all() {
     return configurations.stream().sorted(Comparator.comparing(SharedSettings::prefix)).toList();
   }
 
   /** Returns the configuration with the longest prefix of a key. */
-  SharedSettings ownerOf(String key) {
+  public SharedSettings componentOf(String key) {
     return all().stream()
         .filter(each -> key.startsWith(each.prefix()))
         .max(Comparator.comparing(each -> each.prefix().length()))
@@ -39,56 +38,62 @@ public final class SettingsCatalog {
   }
 
   /** Describes the keys of a configuration, with its prefix. */
-  List<SettingDescription> describe(SharedSettings owner) {
+  public List<SettingDescription> describe(SharedSettings component) {
     return descriptions.computeIfAbsent(
-        owner.pid(),
+        component.pid(),
         pid ->
-            owner.describe().stream()
-                .map(each -> SettingDescription.of(owner.prefix(), each))
+            component.describe().stream()
+                .map(each -> SettingDescription.of(component.prefix(), each))
                 .toList());
   }
 
   /** Returns whether a key, with its prefix, is declared and does not belong to one server. */
-  boolean isShareable(SharedSettings owner, String key) {
-    return describe(owner).stream()
+  public boolean isShareable(SharedSettings component, String key) {
+    return describe(component).stream()
         .anyMatch(each -> each.role() != SettingDescription.Role.PER_SERVER && each.covers(key));
   }
 
-  /** Checks shared keys together with this server's own, which the next start would need. */
-  void validate(Declaration.Settings settings) {
-    SharedSettings owner =
-        all().stream()
-            .filter(each -> each.pid().equals(settings.pid()))
-            .findAny()
-            .orElseThrow(
-                () -> new AdminException("This server does not know " + settings.title() + "."));
-    for (String key : settings.values().keySet()) {
-      if (!isShareable(owner, owner.prefix() + key)) {
-        throw new AdminException(
-            owner.prefix() + key + " is not a setting that servers share; see setting:help.");
-      }
-    }
+  public Optional<SharedSettings> find(String pid) {
+    return all().stream().filter(each -> each.pid().equals(pid)).findAny();
+  }
+
+  /** Returns why a component would reject settings. The listeners check theirs by themselves. */
+  public Optional<String> findProblem(Definition settings) {
     try {
-      Map<String, String> combined = new HashMap<>(settings.values());
-      combined.putAll(watcher.folders().ownSettings(settings.pid()));
-      owner.validate(combined);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new AdminException(Failures.message(e).replaceFirst("\\.?$", "."));
+      find(settings.pid()).ifPresent(component -> component.validate(settings.values()));
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.of(Failures.message(e).replaceFirst("\\.?$", "."));
     }
+  }
+
+  /**
+   * Leaves out the keys that this server does not take from the deployment, as after a downgrade.
+   */
+  Declaration withKnownKeys(Declaration declaration) {
+    if (!(declaration instanceof Declaration.Settings settings)) {
+      return declaration;
+    }
+    Map<String, String> values = new HashMap<>(settings.values());
+    find(settings.pid())
+        .ifPresent(
+            component ->
+                values.keySet().removeIf(key -> !isShareable(component, component.prefix() + key)));
+    return new Declaration.Settings(settings.pid(), values);
   }
 
   /**
    * See {@link DeploymentTarget#settingDigests}. Each server may keep its secrets and mounts
    * elsewhere.
    */
-  Map<String, String> digests() {
+  public Map<String, String> digests(Function<String, Map<String, String>> valuesByPid) {
     Map<String, String> digests = new TreeMap<>();
-    for (SharedSettings owner : all()) {
-      withPrefix(owner, watcher.values(owner.pid()))
+    for (SharedSettings component : all()) {
+      withPrefix(component, valuesByPid.apply(component.pid()))
           .forEach(
               (key, value) -> {
                 boolean comparable =
-                    describe(owner).stream()
+                    describe(component).stream()
                         .anyMatch(
                             each ->
                                 isTheSameEverywhere(each.role(), value)
@@ -110,9 +115,10 @@ public final class SettingsCatalog {
     };
   }
 
-  static SortedMap<String, String> withPrefix(SharedSettings owner, Map<String, String> values) {
+  public static SortedMap<String, String> withPrefix(
+      SharedSettings component, Map<String, String> values) {
     SortedMap<String, String> prefixed = new TreeMap<>();
-    values.forEach((key, value) -> prefixed.put(owner.prefix() + key, value));
+    values.forEach((key, value) -> prefixed.put(component.prefix() + key, value));
     return prefixed;
   }
 }
