@@ -17,9 +17,10 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeName;
 import io.stillpoint.engine.deployment.InstanceContents;
-import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.InstanceVerifier;
+import io.stillpoint.engine.deployment.KnownDatabases;
 import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerFolder;
 import io.stillpoint.engine.deployment.ServerRegistry;
@@ -84,17 +85,18 @@ public final class Check {
     SettingsSource settings = new SettingsSource(EngineSettings.DEFAULT);
     HomeName homeName = new HomeName(settings);
     ServerFolder noFolder = ServerFolder.none();
-    InstanceIdentities identities = new InstanceIdentities(backends, homeName, noFolder);
-    HomeLocator homeLocator = new HomeLocator(backends, homeName, identities, noFolder);
+    LocalState state = LocalState.inMemory();
+    KnownDatabases databases = new KnownDatabases(state);
+    HomeLocator homeLocator = new HomeLocator(backends, homeName, databases, noFolder);
     Metadata metadata = new Metadata(backends, homeName, homeLocator);
-    ServerRegistry servers = new ServerRegistry(backends, metadata, noFolder);
-    NameRegistry registry = new NameRegistry(metadata, identities);
+    ServerRegistry servers = new ServerRegistry(backends, metadata, state);
+    NameRegistry registry = new NameRegistry(metadata, databases);
     InstanceContents contents = new CatalogContents(metadata, registry);
-    Timelines timelines = new Timelines(backends, metadata, servers, contents, noFolder);
+    Timelines timelines = new Timelines(backends, metadata, servers, contents, noFolder, state);
     KnownTimelines knownTimelines = new KnownTimelines(backends, timelines);
     InstanceVerifier verifier =
         new InstanceVerifier(
-            backends, metadata, identities, homeLocator, timelines, contents, noFolder);
+            backends, metadata, databases, homeLocator, timelines, contents, state);
     DefinitionCache definitions = new DefinitionCache();
     PlacementRules placementRules = new PlacementRules(backends, metadata, servers, timelines);
     Inventory inventory = new Inventory(backends, metadata, registry, definitions);

@@ -2,6 +2,7 @@ package io.stillpoint.postgres;
 
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.support.coordination.EpochMark;
 import io.stillpoint.support.lifecycle.BackendComponent;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
@@ -31,6 +32,7 @@ public final class PostgresComponent extends BackendComponent {
         ScanOrder.KEY,
         Settings.SCHEMA,
         (values, dataFolder, listener) ->
-            PostgresInstance.start(Settings.parse(values, dataFolder), listener));
+            PostgresInstance.start(
+                Settings.parse(values, new EpochMark(listener.note("epoch"))), listener));
   }
 }

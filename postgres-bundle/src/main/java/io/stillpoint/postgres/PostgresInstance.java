@@ -1,6 +1,7 @@
 package io.stillpoint.postgres;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.Deadline;
@@ -60,8 +61,8 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
     this.settings = settings;
     this.steps = steps;
     this.listener = listener;
-    dataPrimary = new PrimaryMark(settings.markFile("primary"), !listener.isTrial());
-    catalogPrimary = new PrimaryMark(settings.markFile("primary.catalog"), !listener.isTrial());
+    dataPrimary = new PrimaryMark(listener.note("primary"), !listener.isTrial());
+    catalogPrimary = new PrimaryMark(listener.note("primary.catalog"), !listener.isTrial());
     Permits permits = new Permits(settings.instance(), settings.permits(), "permit");
     poller = new DropPoller(settings.instance(), steps.dropRetryInterval());
     storage =
@@ -123,6 +124,11 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
   }
 
   @Override
+  protected Optional<Objection> objection() {
+    return dataPrimary.objection().or(catalogPrimary::objection);
+  }
+
+  @Override
   protected void runSession() {
     try {
       serve();
@@ -141,7 +147,7 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
                     settings.instance(), settings.catalog(), catalogPrimary)))) {
       throw new DatabaseException(refusal.get(), false, null);
     }
-    EpochMark mark = settings.epochMark() == null ? null : new EpochMark(settings.epochMark());
+    EpochMark mark = settings.epochMark();
     if (settings.catalog() == null) {
       try (Database database =
           Database.open(

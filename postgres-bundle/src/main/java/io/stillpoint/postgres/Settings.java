@@ -17,6 +17,7 @@ import io.stillpoint.support.config.SettingType;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
 import io.stillpoint.support.config.SlotsSetting;
+import io.stillpoint.support.coordination.EpochMark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param controlPlaneDelay the minimum duration of a table state transition
  * @param concurrency the maximum number of concurrent calls, including those waiting for a
  *     connection
- * @param epochMark the file that records the highest recovery epoch issued, or null for none
+ * @param epochMark records the highest recovery epoch issued, or null for none
  */
 public record Settings(
     String instance,
@@ -47,7 +48,7 @@ public record Settings(
     int slots,
     Duration controlPlaneDelay,
     int concurrency,
-    @Nullable Path epochMark)
+    @Nullable EpochMark epochMark)
     implements InstanceSettings {
   /** Host names, IPv4 addresses, or IPv6 addresses with an optional zone ID. */
   private static final SettingType<List<String>> HOST_NAMES =
@@ -181,10 +182,9 @@ public record Settings(
   /**
    * Parses an instance's configuration.
    *
-   * @param dataFolder the server's data folder, which holds the epoch mark; may be null
    * @throws IllegalArgumentException naming the invalid key and the allowed values
    */
-  static Settings parse(SettingValues values, @Nullable Path dataFolder) {
+  static Settings parse(SettingValues values, @Nullable EpochMark epochMark) {
     String instance = values.get(InstanceKeys.INSTANCE);
     Address address =
         new Address(
@@ -204,7 +204,7 @@ public record Settings(
         SlotsSetting.read(values, SLOTS, CONNECTIONS),
         values.get(InstanceKeys.CONTROL_PLANE_DELAY),
         values.get(InstanceKeys.CONCURRENCY),
-        dataFolder == null ? null : dataFolder.resolve("data").resolve(instance + "-epoch"));
+        epochMark);
   }
 
   /** Returns the address of the catalog database, or null if there is none. */
@@ -239,14 +239,6 @@ public record Settings(
         .toList();
   }
 
-  /** Returns the file {@code INSTANCE-KIND} next to the epoch mark, or null if there is none. */
-  @Nullable Path markFile(String kind) {
-    return epochMark == null
-        ? null
-        : epochMark.resolveSibling(
-            epochMark.getFileName().toString().replaceFirst("-epoch$", "") + "-" + kind);
-  }
-
   /** Ignoring these keys would put the catalog into a database that the operator did not intend. */
   private static void rejectCatalogKeys(SettingValues values) {
     for (Setting<?> setting :
@@ -274,7 +266,7 @@ public record Settings(
     return of(instance, address, null);
   }
 
-  /** Returns the default settings with an epoch mark. */
+  /** Returns the default settings with an epoch mark in a file, for use outside a server. */
   public static Settings of(String instance, Address address, @Nullable Path epochMark) {
     return new Settings(
         instance,
@@ -285,7 +277,7 @@ public record Settings(
         SlotsSetting.maximum(CONNECTIONS.defaultValue()),
         InstanceKeys.CONTROL_PLANE_DELAY.defaultValue(),
         InstanceKeys.CONCURRENCY.defaultValue(),
-        epochMark);
+        epochMark == null ? null : new EpochMark(epochMark));
   }
 
   /** Returns a copy that uses a separate catalog database. */

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.postgres.database.Address.Host;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("OPS-5")
 class SettingsParserTest {
   private static Settings settings(Map<String, ?> values) {
-    return Settings.parse(Settings.SCHEMA.read(values), Path.of("server"));
+    return Settings.parse(Settings.SCHEMA.read(values), null);
   }
 
   private static final Map<String, String> MINIMAL =

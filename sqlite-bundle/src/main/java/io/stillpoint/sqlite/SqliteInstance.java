@@ -1,6 +1,7 @@
 package io.stillpoint.sqlite;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.backend.OnlineCopy;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
@@ -51,6 +52,7 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   private final @Nullable DatabaseFile file;
 
   private boolean failedPermanently;
+  private Optional<Objection> objection = Optional.empty();
 
   /** True while the contents of a lost file are being saved. Exiting now would lose them. */
   private volatile boolean rescuing;
@@ -121,12 +123,19 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   @Override
   protected void runSession() {
     failedPermanently = false;
+    objection = Optional.empty();
     try {
       serve();
     } catch (DatabaseException e) {
+      objection = e.objection();
       report(InstanceStatus.FAILED, e.getMessage());
       failedPermanently = e.isPermanent();
     }
+  }
+
+  @Override
+  protected Optional<Objection> objection() {
+    return objection;
   }
 
   @Override
@@ -146,7 +155,10 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   private void serve() throws DatabaseException {
     failure = null;
     Optional<String> refusal = creationRefusal();
-    if (refusal.isPresent() && (file == null || file.isNew())) {
+    if (refusal.isPresent() && (file == null || file.isEmpty())) {
+      if (file != null) {
+        file.requireNeverUsed(refusal.get());
+      }
       String rescue =
           Optional.ofNullable(file)
               .flatMap(DatabaseFile::rescued)

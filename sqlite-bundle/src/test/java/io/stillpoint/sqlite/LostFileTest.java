@@ -50,15 +50,14 @@ class LostFileTest {
   }
 
   @Test
-  void rejectsMissingDatabaseUntilMarkerIsRemoved() throws Exception {
-    Path mark = folder.resolve("t.db-epoch");
+  void rejectsMissingDatabaseUntilOverruled() throws Exception {
     try (SqliteFixture started = SqliteFixture.serving(settings())) {
       started.table("a");
     }
     Files.delete(file());
     String reason = startupError();
     assertTrue(reason.startsWith(file() + " is missing, but its epoch marker shows"), reason);
-    assertTrue(reason.endsWith("to start empty, remove " + mark + "."), reason);
+    assertTrue(reason.endsWith("To start empty, run recover."), reason);
     assertFalse(Files.exists(file()), "no new database may be created");
 
     Path log = Files.writeString(folder.resolve("t.db-wal"), "what a killed server left");
@@ -67,8 +66,7 @@ class LostFileTest {
     assertTrue(reason.startsWith(file() + " is empty, but its epoch marker shows"), reason);
     assertEquals("what a killed server left", Files.readString(log));
 
-    Files.delete(log);
-    Files.delete(mark);
+    SqliteFixture.overrule(settings());
     assertEquals(List.of(), tables());
   }
 

@@ -1,6 +1,8 @@
 package io.stillpoint.sqlite;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Batch;
 import io.stillpoint.api.storage.CommitOutcome;
@@ -15,6 +17,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.sqlite.snapshot.StepListener;
 import io.stillpoint.support.concurrent.Stages;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +53,16 @@ public final class SqliteFixture implements AutoCloseable {
     SqliteFixture started = new SqliteFixture(settings, steps);
     started.await(InstanceStatus.SERVING);
     return started;
+  }
+
+  /** Starts an instance that refuses its file, and does what {@code recover} would. */
+  public static void overrule(Settings settings) throws IOException {
+    try (SqliteFixture refusing = start(settings)) {
+      refusing.await(InstanceStatus.FAILED);
+      ((Objection) refusing.instance.serviceProperties().get(BackendProperties.OBJECTION))
+          .overrule();
+      refusing.await(InstanceStatus.SERVING);
+    }
   }
 
   /** Waits for a status; returns its reason. */

@@ -96,5 +96,11 @@ public final class BackendProperties {
    */
   public static final String CONTRACT_VERSION = "1.1";
 
+  /** Optional String: names the instance's database for operators, without secrets. */
+  public static final String LOCATION = "stillpoint.location";
+
+  /** Optional {@link Objection}: present while only an operator's consent can open the database. */
+  public static final String OBJECTION = "stillpoint.objection";
+
   private BackendProperties() {}
 }

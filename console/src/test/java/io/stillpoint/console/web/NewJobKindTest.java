@@ -19,7 +19,8 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.settings.SettingsSource;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeName;
-import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.KnownDatabases;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.ServerFolder;
@@ -263,7 +264,7 @@ class NewJobKindTest {
   private static Metadata metadataOn(BackendDirectory backends) {
     HomeName home = new HomeName(new SettingsSource(Map.of()));
     ServerFolder folder = ServerFolder.none();
-    InstanceIdentities identities = new InstanceIdentities(backends, home, folder);
-    return new Metadata(backends, home, new HomeLocator(backends, home, identities, folder));
+    KnownDatabases databases = new KnownDatabases(LocalState.inMemory());
+    return new Metadata(backends, home, new HomeLocator(backends, home, databases, folder));
   }
 }

@@ -124,10 +124,10 @@ class ConfigurationIT {
     files.append(FILE, "path=data/flie.db");
     files.append(SERVER, "home=file");
 
-    files.awaitProblem(HOME, "metadata store is on the instance 'pg'", "stilpoint", "pg.identity");
+    files.awaitProblem(HOME, "metadata store is on the instance 'pg'", "stilpoint", "run recover");
     files.awaitProblem(OTHER, "There are tables on the instance 'other'", "othr");
     files.awaitProblem(FILE, "flie.db is missing or empty");
-    files.awaitProblem(SERVER, "home=file", "pg.identity");
+    files.awaitProblem(SERVER, "home=file", "run recover");
 
     assertFalse(Files.exists(data.resolve("data/flie.db")));
     try (Connection connection = TestServer.connect(database);

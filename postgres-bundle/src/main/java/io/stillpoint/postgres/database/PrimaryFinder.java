@@ -158,6 +158,7 @@ final class PrimaryFinder {
    * @throws NoPrimaryException if there is none, or it may be a former primary
    */
   private Answer choose(List<Answer> answers, List<Silence> silent) throws SQLException {
+    mark.setFormerPrimary(null);
     Optional<Timeline> marked = mark.read();
     // The hosts with the system identifier that this server has used before.
     List<Answer> known =
@@ -227,13 +228,13 @@ final class PrimaryFinder {
 
   private void requireNotBehind(Answer latest, long timeline) throws NoPrimaryException {
     if (latest.identity().timeline() < timeline) {
+      mark.setFormerPrimary(latest.identity());
       throw new NoPrimaryException(
           address,
           ("has only a former primary: %s is on timeline %s, but this server has seen timeline %s."
                   + " Start the current primary. To discard the later writes instead, stop the"
-                  + " hosts that have them and %s")
-              .formatted(
-                  latest.host(), latest.identity().timeline(), timeline, mark.howToForget()));
+                  + " hosts that have them and run recover")
+              .formatted(latest.host(), latest.identity().timeline(), timeline));
     }
   }
 

@@ -203,7 +203,7 @@ class EpochTest {
     try (RunningInstance running =
         RunningInstance.start(TestAddresses.of(database), folder.resolve("mark"))) {
       String reason = running.await(InstanceStatus.FAILED);
-      assertTrue(reason.contains("is damaged: write 'epoch N'"), reason);
+      assertTrue(reason.contains("recovery epoch is damaged"), reason);
     }
   }
 

@@ -14,10 +14,10 @@ import io.stillpoint.fixtures.postgres.RestartableServer;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.postgres.database.Address.Host;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.config.Note;
 import io.stillpoint.support.config.SecretReference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -42,6 +42,7 @@ class FailoverTest {
   private static final String WRITES = "SELECT name FROM stillpoint.meta ORDER BY name";
 
   @TempDir Path folder;
+  private PrimaryMark lastMark;
 
   private ReplicatedPair pair;
   private RestartableServer first;
@@ -110,10 +111,9 @@ class FailoverTest {
         first.port(),
         second.port());
     assertRefused("[PG-11/new]", "is new to this server", "new", first.port(), second.port());
-    assertRefused(
-        "[PG-11/one-host]", "delete " + folder.resolve("witness"), "witness", first.port());
+    assertRefused("[PG-11/one-host]", "run recover", "witness", first.port());
 
-    Files.delete(folder.resolve("witness"));
+    lastMark.objection().orElseThrow().overrule();
     open("witness", first.port()).close();
   }
 
@@ -242,7 +242,8 @@ class FailoverTest {
     List<Host> hosts = IntStream.of(ports).mapToObj(port -> new Host("localhost", port)).toList();
     Address address =
         new Address(hosts, "postgres", "plain", SecretReference.NONE, "stillpoint", "disable", "");
-    return Database.open("test", address, 4, null, new PrimaryMark(folder.resolve(server), true));
+    lastMark = new PrimaryMark(new Note.InFile(folder.resolve(server)), true);
+    return Database.open("test", address, 4, null, lastMark);
   }
 
   private void assertRefused(String id, String reason, String server, int... ports) {

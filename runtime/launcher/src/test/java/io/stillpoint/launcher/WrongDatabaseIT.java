@@ -60,11 +60,49 @@ class WrongDatabaseIT {
     server.awaitError(message);
   }
 
+  /** Starts a server that waits for an operator, and waits until its plan says why. */
+  private StillpointProcess startWaiting(String data, String finding) throws Exception {
+    StillpointProcess server = stillpoint.start("--data", data, "--port", "0");
+    stillpoint.awaitShown(data, "recover", finding);
+    return server;
+  }
+
+  private void choose(String remedy) throws Exception {
+    stillpoint
+        .start("recover --yes --discard-writes --choose " + remedy, "--data", "d")
+        .awaitExit();
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("OPS-25")
+  void startsEmptyAfterLossOfHomeFileOnlyOnPurpose() throws Exception {
+    Files.delete(folder.resolve("d/data/local.db"));
+    startWaiting("d", "local.db is missing");
+    assertFalse(Files.exists(folder.resolve("d/data/local.db")));
+
+    choose("database/local=accept");
+
+    stillpoint.awaitShown("d", "recover", "table/Kept");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("OPS-25")
+  void servesAgainOnceDamagedStateIsGivenUp() throws Exception {
+    Files.writeString(folder.resolve("d/data/state.json"), "{");
+    startWaiting("d", "state.json is unreadable or damaged");
+
+    choose("server/state=reset");
+
+    stillpoint.awaitShown("d", "table:list", "ACTIVE");
+  }
+
   @Test
   void refusesAnotherHome() throws Exception {
     write("stillpoint.cfg", "home=other");
 
-    assertRefused("metadata store is on the instance 'local'");
+    startWaiting("d", "metadata store is on the instance 'local'");
   }
 
   @Test
@@ -82,7 +120,7 @@ class WrongDatabaseIT {
     Files.move(data.resolve("local.db"), data.resolve("local.db-saved"));
     Files.delete(data.resolve("local.db-epoch"));
 
-    assertRefused("saved its data in " + data.resolve("local.db-saved"));
+    startWaiting("d", "saved its data in " + data.resolve("local.db-saved"));
   }
 
   @Test
@@ -94,10 +132,7 @@ class WrongDatabaseIT {
     server.awaitExit();
     Files.writeString(folder.resolve("keys/etc").resolve(LOCAL), "instance=local\nmemory=true");
 
-    server = stillpoint.start("--data", "keys", "--port", "0");
-
-    assertEquals(6, server.awaitExit(), server::transcript);
-    server.awaitError("local.identity");
+    startWaiting("keys", "database/local");
   }
 
   @Test
@@ -112,12 +147,11 @@ class WrongDatabaseIT {
   @Tag("slow")
   void replacesMetadataStoreOnlyOnPurpose() throws Exception {
     write(LOCAL, "instance=local\npath=data/new.db");
-    Path identity = folder.toRealPath().resolve("d/data/local.identity");
-    assertRefused("stop the server and delete " + identity);
+    StillpointProcess server = startWaiting("d", "new.db is missing or empty");
     assertFalse(Files.exists(folder.resolve("d/data/new.db")));
 
-    Files.delete(identity);
-    String endpoint = Requests.endpoint(stillpoint.serve(START));
+    choose("database/local=accept");
+    String endpoint = Requests.endpoint(server);
 
     stillpoint.awaitShown("d", "recover", "table/Kept=use-other");
     StillpointProcess adopt =
@@ -142,7 +176,7 @@ class WrongDatabaseIT {
 
   @Test
   @Tag("slow")
-  void opensMovedFolderAndFolderWithoutIdentityFiles() throws Exception {
+  void opensMovedFolderAndFolderWithoutLocalState() throws Exception {
     Files.move(folder.resolve("d"), folder.resolve("moved"));
     StillpointProcess server = stillpoint.serve("--data", "moved", "--port", "0");
     stillpoint.awaitShown("moved", "table:list", "ACTIVE");
@@ -150,8 +184,7 @@ class WrongDatabaseIT {
     server.awaitExit();
 
     Files.move(folder.resolve("moved"), folder.resolve("d"));
-    Files.delete(folder.resolve("d/data/local.identity"));
-    Files.delete(folder.resolve("d/data/other.identity"));
+    Files.delete(folder.resolve("d/data/state.json"));
     server = stillpoint.serve(START);
     stillpoint.awaitShown("d", "table:list", "ACTIVE");
     server.terminate();

@@ -44,9 +44,14 @@ public final class DatabaseFile implements AutoCloseable {
     return realPath;
   }
 
-  /** Returns whether opening would create a database: there is neither data nor an epoch mark. */
-  public boolean isNew() {
-    return configured.toFile().length() == 0 && Files.notExists(Path.of(configured + "-epoch"));
+  /** Returns whether opening would create a database. */
+  public boolean isEmpty() {
+    return configured.toFile().length() == 0;
+  }
+
+  /** Fails, with an objection, if an epoch mark shows that this empty file once had a database. */
+  public void requireNeverUsed(String consequence) throws DatabaseException {
+    RecoveryEpoch.requireNoEarlierDatabase(configured, " " + consequence);
   }
 
   /** Returns the file in which a server rescued the data of a lost database, if there is one. */

@@ -7,6 +7,7 @@ import java.io.StreamCorruptedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,10 @@ final class RecoveryEpoch {
    * @throws DatabaseException with instructions for the operator, if the marker exists
    */
   static void requireNoEarlierDatabase(Path path) throws DatabaseException {
+    requireNoEarlierDatabase(path, " To start empty, run recover.");
+  }
+
+  static void requireNoEarlierDatabase(Path path, String advice) throws DatabaseException {
     Path mark = markerPath(path);
     if (Files.exists(mark)) {
       Path saved = FileMonitor.rescuePath(path);
@@ -39,11 +44,9 @@ final class RecoveryEpoch {
               + (Files.exists(path) ? "empty" : "missing")
               + ", but its epoch marker shows that a database existed: restore it"
               + (Files.exists(saved) ? " (a server saved it in " + saved + ")" : " from a backup")
-              + "; or, to start empty, remove "
-              + mark
-              + ".",
-          true,
-          null);
+              + ", and restart."
+              + advice,
+          () -> Files.deleteIfExists(mark));
     }
   }
 
@@ -63,8 +66,14 @@ final class RecoveryEpoch {
         // Write the marker first: a crash in between only leaves it too high, which is harmless.
         mark.write(next);
       }
+    } catch (StreamCorruptedException e) {
+      Path damaged = markerPath(Objects.requireNonNull(path));
+      // A number may then repeat, but the random incarnation still fences the earlier tokens.
+      throw new DatabaseException(
+          damaged + " is damaged. If the database is the right one, run recover.",
+          () -> Files.deleteIfExists(damaged));
     } catch (IOException e) {
-      throw new DatabaseException(Failures.message(e), e instanceof StreamCorruptedException, e);
+      throw new DatabaseException(Failures.message(e), false, e);
     }
     connection.update(
         "INSERT OR REPLACE INTO recovery_epoch (one, number, incarnation) VALUES (1, ?, ?)",

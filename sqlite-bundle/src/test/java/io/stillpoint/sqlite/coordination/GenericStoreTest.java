@@ -43,6 +43,7 @@ import io.stillpoint.sqlite.Settings;
 import io.stillpoint.sqlite.SqliteFixture;
 import io.stillpoint.support.concurrent.Stages;
 import io.stillpoint.support.concurrent.Wait;
+import io.stillpoint.support.coordination.EpochMark;
 import io.stillpoint.support.coordination.Retention;
 import java.io.IOException;
 import java.io.InputStream;
@@ -121,7 +122,7 @@ class GenericStoreTest {
                     throw e.getCause();
                   }
                 });
-    Member member = new Member(id, folder.resolve(id), true, heartbeatInterval);
+    Member member = new Member(id, new EpochMark(folder.resolve(id)), true, heartbeatInterval);
     stores.add(new GenericStore(observed, () -> member));
     return stores.get(stores.size() - 1);
   }

@@ -9,6 +9,7 @@ import io.stillpoint.mongodb.database.StepListener;
 import io.stillpoint.server.metadata.GenericStore;
 import io.stillpoint.server.metadata.Member;
 import io.stillpoint.support.config.SettingValues;
+import io.stillpoint.support.coordination.EpochMark;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,8 @@ public final class GenericWorker {
     StorageEngine storage =
         arguments[1].equals("MONGODB") ? openMongo(settings) : openCassandra(settings);
     // No heartbeat follows the first, so the database is at rest between commands.
-    Member member = new Member(mark.getFileName().toString(), mark, true, Duration.ofHours(1));
+    Member member =
+        new Member(mark.getFileName().toString(), new EpochMark(mark), true, Duration.ofHours(1));
     Worker.serve(new GenericStore(storage, () -> member), storage);
   }
 

@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.postgres.PostgresInstance;
 import io.stillpoint.sqlite.SqliteInstance;
+import io.stillpoint.support.coordination.EpochMark;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +103,7 @@ final class Worker {
                 2,
                 Duration.ZERO,
                 64,
-                Path.of(arguments[1])),
+                new EpochMark(Path.of(arguments[1]))),
             (status, reason) -> count(status, serving));
     return new Services(postgres.coordination(), postgres.storage());
   }

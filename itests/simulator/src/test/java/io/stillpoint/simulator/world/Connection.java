@@ -29,7 +29,6 @@ import io.stillpoint.api.storage.TableRevision;
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.world.Network.Access;
 import io.stillpoint.support.concurrent.Stages;
-import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceSettings;
 import io.stillpoint.support.snapshot.PagedSnapshot;
 import java.time.Duration;
@@ -82,7 +81,7 @@ final class Connection implements StorageEngine, SnapshotEngine {
     properties.put(BackendProperties.PERMITS, hasSnapshots() ? PERMITS : 0);
     properties.put(BackendProperties.SCAN_ORDER, likeCassandra ? ScanOrder.TOKEN : ScanOrder.KEY);
     properties.put(InstanceSettings.PURGES_DELETED_ENTRIES, !likeCassandra);
-    properties.put(IdentityFile.LOCATION, database.address());
+    properties.put(BackendProperties.LOCATION, database.address());
     return properties;
   }
 

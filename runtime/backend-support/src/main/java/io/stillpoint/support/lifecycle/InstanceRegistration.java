@@ -7,11 +7,9 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.snapshot.SnapshotEngine;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceKeys;
 import io.stillpoint.support.config.SettingValues;
 import io.stillpoint.support.config.SettingsSchema;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.HashMap;
@@ -19,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -89,7 +86,7 @@ public final class InstanceRegistration implements AutoCloseable {
     String folder = context.getProperty("stillpoint.data");
     Path dataFolder = folder == null ? null : Path.of(folder);
     boolean mayOpen = !configuration.containsKey(ConfigurationStatus.VALIDATE_ONLY);
-    instance = start(factory, values, dataFolder, new Listener(name, dataFolder, mayOpen));
+    instance = start(factory, values, dataFolder, new Listener(context, name, mayOpen));
     synchronized (this) {
       properties.putAll(instance.serviceProperties());
       register(context, SnapshotEngine.class, instance.snapshots());
@@ -148,15 +145,12 @@ public final class InstanceRegistration implements AutoCloseable {
     instance.close();
   }
 
-  private final class Listener implements StatusListener {
-    private final String name;
-    private final @Nullable Path dataFolder;
+  private final class Listener extends EvidenceListener {
     private final boolean mayOpen;
     private long changeCount;
 
-    Listener(String name, @Nullable Path dataFolder, boolean mayOpen) {
-      this.name = name;
-      this.dataFolder = dataFolder;
+    Listener(BundleContext context, String name, boolean mayOpen) {
+      super(context, name);
       this.mayOpen = mayOpen;
     }
 
@@ -171,25 +165,12 @@ public final class InstanceRegistration implements AutoCloseable {
     }
 
     @Override
-    public Optional<String> creationRefusal(String location) {
-      if (dataFolder == null) {
-        return Optional.empty();
-      }
-      try {
-        return IdentityFile.read(dataFolder, name)
-            .filter(known -> known.bindsStore() || known.isMovedTo(location))
-            .map(known -> known.refusal(dataFolder, location + " is missing or empty"));
-      } catch (IOException e) {
-        return Optional.of(String.valueOf(e.getMessage()));
-      }
-    }
-
-    @Override
     public void changed(InstanceStatus status, @Nullable String reason) {
       synchronized (InstanceRegistration.this) {
         properties.put(BackendProperties.STATUS, status.name());
         properties.put(BackendProperties.STATUS_REASON, reason);
         if (!registrations.isEmpty()) {
+          properties.remove(BackendProperties.OBJECTION);
           properties.putAll(instance.serviceProperties());
         }
         registrations.values().forEach(service -> service.setProperties(copyProperties()));

@@ -1,14 +1,18 @@
 package io.stillpoint.support.lifecycle;
 
+import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Threads;
-import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceSettings;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +38,8 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   /** Only a session this long resets the backoff, so a flapping database is not hammered. */
   private static final Duration STABLE_SESSION = Duration.ofMinutes(1);
 
+  private static final Duration SERVER_POLL_INTERVAL = Duration.ofMillis(25);
+
   private final InstanceSettings settings;
   private final StatusListener listener;
   private final Backoff backoff;
@@ -44,6 +50,8 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   private volatile boolean aborted;
   private volatile String unavailableReason = "it is connecting";
   private @Nullable String lastLoggedReason;
+  private Optional<String> creationRefusal = Optional.empty();
+  private volatile List<Objection> objections = List.of();
 
   protected ReconnectingInstance(
       InstanceSettings settings, StatusListener listener, Backoff backoff) {
@@ -74,16 +82,36 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   @Override
   public Map<String, ?> serviceProperties() {
     Map<String, Object> properties = new HashMap<>(settings.serviceProperties());
-    properties.put(IdentityFile.LOCATION, settings.location());
+    properties.put(BackendProperties.LOCATION, settings.location());
+    if (!objections.isEmpty()) {
+      List<Objection> reported = objections;
+      properties.put(BackendProperties.OBJECTION, (Objection) () -> overrule(reported));
+    }
     return properties;
+  }
+
+  private void overrule(List<Objection> reported) throws IOException {
+    for (Objection objection : reported) {
+      objection.overrule();
+    }
+    wakeups.release();
+  }
+
+  /**
+   * Returns what an operator can overrule about the failure that is being reported, if anything.
+   */
+  protected Optional<Objection> objection() {
+    return Optional.empty();
   }
 
   /**
    * Returns why {@link #runSession} must fail instead of initializing an empty database, or empty
-   * if it may initialize one.
+   * if it may initialize one. If the reported failure includes this text, {@code recover} offers to
+   * start empty.
    */
   protected final Optional<String> creationRefusal() {
-    return listener.creationRefusal(settings.location());
+    creationRefusal = listener.creationRefusal(settings.location());
+    return creationRefusal;
   }
 
   /** Starts the background thread. Call once, after construction. */
@@ -93,7 +121,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
 
   private void run() {
     try {
-      for (int retries = 0; !closing && listener.mayOpen(); retries++) {
+      for (int retries = 0; listener.mayOpen() && awaitServer(); retries++) {
         long start = System.nanoTime();
         try {
           runSession();
@@ -115,6 +143,22 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
     } finally {
       releaseResources();
     }
+  }
+
+  /** Waits until the server can say what it remembers. Returns false if the instance closes. */
+  private boolean awaitServer() {
+    Optional<String> reported = Optional.empty();
+    while (!closing) {
+      Optional<String> reason = listener.reasonToWait();
+      if (reason.isEmpty()) {
+        return true;
+      } else if (!reason.equals(reported)) {
+        listener.changed(InstanceStatus.CONNECTING, reason.get());
+        reported = reason;
+      }
+      awaitWakeup(SERVER_POLL_INTERVAL);
+    }
+    return false;
   }
 
   /** Makes a session available to calls, or withdraws it if {@code open} is null. */
@@ -169,7 +213,18 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
       LOG.warn("Instance {} is {}: {}", settings.instance(), status, reason);
     }
     lastLoggedReason = reason;
+    objections =
+        status == InstanceStatus.SERVING || reason == null ? List.of() : objectionsIn(reason);
     listener.changed(status, reason);
+  }
+
+  private List<Objection> objectionsIn(String reason) {
+    List<Objection> found = new ArrayList<>();
+    if (creationRefusal.filter(reason::contains).isPresent()) {
+      found.add(() -> listener.allowCreation(settings.location()));
+    }
+    objection().ifPresent(found::add);
+    return found;
   }
 
   protected final boolean isClosing() {

@@ -1,6 +1,8 @@
 package io.stillpoint.support.lifecycle;
 
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.support.config.Note;
+import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,5 +39,22 @@ public interface StatusListener {
    */
   default Optional<String> creationRefusal(String location) {
     return Optional.empty();
+  }
+
+  /** Withdraws the {@link #creationRefusal}, because an operator has given up the data. */
+  default void allowCreation(String location) throws IOException {}
+
+  /** Returns why the instance must not open its database yet, or empty if it may. */
+  default Optional<String> reasonToWait() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns a place in the server's local state. Ask once for each key.
+   *
+   * @param key letters, digits and dots
+   */
+  default Note note(String key) {
+    return Note.inMemory();
   }
 }

@@ -6,7 +6,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.UnreadableRecordException;
-import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.KnownDatabases;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.masterkey.SecretsInUse;
 import java.util.ArrayList;
@@ -23,12 +23,12 @@ public final class KeyRows implements SecretsInUse {
   private static final int PAGE_SIZE = 1_000;
 
   private final Metadata metadata;
-  private final InstanceIdentities identities;
+  private final KnownDatabases databases;
 
   @Activate
-  public KeyRows(@Reference Metadata metadata, @Reference InstanceIdentities identities) {
+  public KeyRows(@Reference Metadata metadata, @Reference KnownDatabases databases) {
     this.metadata = metadata;
-    this.identities = identities;
+    this.databases = databases;
   }
 
   List<VersionedRow> list(Deadline deadline) {
@@ -42,7 +42,7 @@ public final class KeyRows implements SecretsInUse {
       } while (page.size() == PAGE_SIZE);
     }
     if (!rows.isEmpty()) {
-      identities.markUsed(metadata.home(), deadline);
+      databases.markUsed(metadata.home());
     }
     return rows;
   }

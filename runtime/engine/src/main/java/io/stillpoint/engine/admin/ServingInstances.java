@@ -14,7 +14,7 @@ public interface ServingInstances {
 
   /**
    * Service property that holds {@code NAME: REASON} for each instance that the engine has
-   * rejected, as a {@code String[]}.
+   * rejected, and for which {@code recover} has no remedy, as a {@code String[]}.
    */
   String REJECTIONS = "stillpoint.engine.rejections";
 

@@ -8,7 +8,7 @@ import io.stillpoint.engine.backend.guard.ContractViolation;
 import io.stillpoint.engine.backend.guard.GuardedStorage;
 import io.stillpoint.engine.backend.guard.WriteFailures;
 import io.stillpoint.support.concurrent.Threads;
-import java.nio.file.Path;
+import io.stillpoint.support.coordination.EpochMark;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -67,10 +67,10 @@ public final class BackendServices {
   /**
    * Names this server in the generic metadata stores. Call it before one is changed.
    *
-   * @param dataFolder null if the server has none
+   * @param marks returns an instance's epoch mark
    */
-  public void identifyServer(String id, @Nullable Path dataFolder) {
-    genericStores.identifyServer(id, dataFolder);
+  public void identifyServer(String id, Function<String, EpochMark> marks) {
+    genericStores.identifyServer(id, marks);
   }
 
   /**
@@ -311,7 +311,7 @@ public final class BackendServices {
         .anyMatch(minor -> contract.equals(own[0] + "." + minor));
   }
 
-  private static @Nullable String contractMismatch(InstanceProperties declared) {
+  static @Nullable String contractMismatch(InstanceProperties declared) {
     if (isSupported(declared.contract())) {
       return null;
     }

@@ -5,10 +5,12 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.server.metadata.GenericStore;
 import io.stillpoint.server.metadata.Member;
-import java.nio.file.Path;
+import io.stillpoint.support.config.Note;
+import io.stillpoint.support.coordination.EpochMark;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class GenericStores {
   private final Map<Registration<StorageEngine>, Attached> stores = new ConcurrentHashMap<>();
-  private volatile Server server = new Server(UUID.randomUUID().toString(), null);
+  private volatile Server server =
+      new Server(UUID.randomUUID().toString(), instance -> new EpochMark(Note.inMemory()));
 
   private record Attached(GenericStore store, Registration<CoordinationStore> registration) {}
 
-  private record Server(String id, @Nullable Path dataFolder) {}
+  private record Server(String id, Function<String, EpochMark> marks) {}
 
-  void identifyServer(String id, @Nullable Path dataFolder) {
-    server = new Server(id, dataFolder);
+  void identifyServer(String id, Function<String, EpochMark> marks) {
+    server = new Server(id, marks);
   }
 
   void attach(Registration<StorageEngine> storage) {
@@ -34,12 +37,10 @@ final class GenericStores {
   }
 
   private Member member(InstanceProperties instance) {
-    Path folder = server.dataFolder();
+
     return new Member(
         server.id(),
-        folder == null || !instance.durable()
-            ? null
-            : folder.resolve("data").resolve(instance.name() + "-epoch"),
+        instance.durable() ? server.marks().apply(instance.name()) : null,
         instance.updateMode() == UpdateMode.OVERLAPPING);
   }
 

@@ -69,6 +69,32 @@ public final class InstanceAdmission {
     services.notifyListeners(lease.properties().name());
   }
 
+  /**
+   * Has an instance verified again from the start, even if it was admitted or {@linkplain #reject
+   * rejected}.
+   */
+  public void reconsider(String instance) {
+    Registration<StorageEngine> registration = services.storage(instance);
+    if (registration != null) {
+      registration.reconsider(BackendServices.contractMismatch(registration.properties()));
+      services.notifyListeners(instance);
+    }
+  }
+
+  /** Like {@link #reject}, if {@code recover} has a remedy. A starting server then waits for it. */
+  public void rejectUntilRecovered(Lease<StorageEngine> lease, String reason) {
+    lease.registration().rejectUntilRecovered(reason);
+    reject(lease, reason);
+  }
+
+  /**
+   * Returns whether the instance was {@linkplain #rejectUntilRecovered rejected until recovered}.
+   */
+  public boolean awaitsRecovery(String instance) {
+    Registration<StorageEngine> registration = services.storage(instance);
+    return registration != null && registration.isRecoverable();
+  }
+
   /** Rejects the leased service. The reason is logged and returned to callers. */
   public void reject(Lease<StorageEngine> lease, String reason) {
     LOG.warn("{}", reason);

@@ -2,9 +2,9 @@ package io.stillpoint.engine.backend;
 
 import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.InstanceStatus;
+import io.stillpoint.api.backend.Objection;
 import io.stillpoint.api.backend.ScanOrder;
 import io.stillpoint.api.backend.UpdateMode;
-import io.stillpoint.support.config.IdentityFile;
 import io.stillpoint.support.config.InstanceSettings;
 import java.time.Duration;
 import java.util.Arrays;
@@ -32,6 +32,7 @@ public record InstanceProperties(
     String location,
     InstanceStatus status,
     Optional<String> reason,
+    Optional<Objection> objection,
     int concurrency,
     int permits,
     int slots,
@@ -76,10 +77,13 @@ public record InstanceProperties(
         text(properties, BackendProperties.CONTRACT, ""),
         number(properties, Constants.SERVICE_BUNDLEID, -1),
         text(properties, Constants.SERVICE_PID, ""),
-        text(properties, IdentityFile.LOCATION, ""),
+        text(properties, BackendProperties.LOCATION, ""),
         choice(properties, BackendProperties.STATUS, InstanceStatus.SERVING),
         Optional.of(text(properties, BackendProperties.STATUS_REASON, ""))
             .filter(declared -> !declared.isEmpty()),
+        properties.get(BackendProperties.OBJECTION) instanceof Objection objection
+            ? Optional.of(objection)
+            : Optional.empty(),
         (int) Math.max(1, number(properties, BackendProperties.CONCURRENCY, 64)),
         (int) Math.max(0, number(properties, BackendProperties.PERMITS, 0)),
         slots > 0 ? slots : DEFAULT_SLOTS,

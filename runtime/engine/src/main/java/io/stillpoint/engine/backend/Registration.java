@@ -12,6 +12,7 @@ final class Registration<S> {
   private volatile InstanceProperties properties;
   private volatile Verdict verdict;
   private volatile @Nullable String rejection;
+  private volatile boolean recoverable;
   private volatile @Nullable String quarantineReason;
   private volatile @Nullable String problem;
 
@@ -100,6 +101,7 @@ final class Registration<S> {
   synchronized void update(InstanceProperties newProperties, @Nullable String newRejection) {
     properties = newProperties;
     rejection = newRejection;
+    recoverable = false;
     updateProblem();
   }
 
@@ -112,6 +114,20 @@ final class Registration<S> {
     verdict = next;
     updateProblem();
     return changed;
+  }
+
+  synchronized void reconsider(@Nullable String lastingRejection) {
+    verdict = Verdict.UNVERIFIED;
+    update(properties, lastingRejection);
+  }
+
+  synchronized void rejectUntilRecovered(String reason) {
+    recoverable = true;
+    reject(reason);
+  }
+
+  boolean isRecoverable() {
+    return recoverable;
   }
 
   synchronized void reject(String reason) {

@@ -49,6 +49,7 @@ public final class ServingInstancesPublisher implements ServingInstances {
     String[] rejections =
         directory.instances().stream()
             .map(InstanceState::name)
+            .filter(name -> !directory.admission().awaitsRecovery(name))
             .flatMap(
                 name ->
                     directory.admission().rejection(name).map(why -> name + ": " + why).stream())

@@ -6,7 +6,7 @@ import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.backend.Lease;
-import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.KnownDatabases;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.Rows;
@@ -33,15 +33,15 @@ public final class NameRegistry {
   private static final int PAGE_SIZE = 1_000;
 
   private final Metadata metadata;
-  private final InstanceIdentities identities;
+  private final KnownDatabases databases;
 
   /** The rows of the last complete listing. Several pollers list all tables every few seconds. */
   private volatile Map<VersionedRow, TableRegistration> decoded = Map.of();
 
   @Activate
-  public NameRegistry(@Reference Metadata metadata, @Reference InstanceIdentities identities) {
+  public NameRegistry(@Reference Metadata metadata, @Reference KnownDatabases databases) {
     this.metadata = metadata;
-    this.identities = identities;
+    this.databases = databases;
   }
 
   /** Returns the registration for a name, regardless of the table's status. */
@@ -121,7 +121,7 @@ public final class NameRegistry {
         throw e;
       }
     }
-    identities.markUsed(row.instance(), deadline);
+    databases.markUsed(row.instance());
   }
 
   /**
@@ -148,7 +148,7 @@ public final class NameRegistry {
                   .encode(),
               deadline);
     }
-    identities.markUsed(instance, deadline);
+    databases.markUsed(instance);
   }
 
   /** Unregisters a name if it still belongs to the given table. */

@@ -3,6 +3,7 @@ package io.stillpoint.engine.deployment;
 import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.deployment.MoveMarker.State;
@@ -34,11 +35,12 @@ public final class HomeLocator {
   /** How long a call waits for a move before it treats the store as unavailable. */
   private static final Duration WAIT = Duration.ofSeconds(2);
 
+  private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_HOPS = 16;
 
   private final BackendDirectory backends;
   private final HomeName home;
-  private final InstanceIdentities identities;
+  private final KnownDatabases databases;
 
   /** Each lease holds the read lock. Whatever changes a marker holds the write lock. */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -46,19 +48,29 @@ public final class HomeLocator {
   /** Whether the store may have a marker, so that it must be located before its next use. */
   private volatile boolean inDoubt;
 
-  /** Why the markers last led nowhere, or null. */
-  private volatile @Nullable String problem;
+  /** Where the markers last led nowhere, or null. */
+  private volatile @Nullable DeadEnd deadEnd;
+
+  /** False for an embedded engine without a data folder, which uses whatever store it is given. */
+  private final boolean verifies;
+
+  /** A marker on the store of an instance, whose peer is unreachable or lacks the store. */
+  record DeadEnd(Hop hop, String problem) {}
+
+  /** A marker, and the instance whose store has it. */
+  record Hop(String instance, MoveMarker marker) {}
 
   @Activate
   public HomeLocator(
       @Reference BackendDirectory backends,
       @Reference HomeName home,
-      @Reference InstanceIdentities identities,
+      @Reference KnownDatabases databases,
       @Reference ServerFolder folder) {
     this.backends = backends;
     this.home = home;
-    this.identities = identities;
-    if (folder.path() != null) {
+    this.databases = databases;
+    verifies = folder.path() != null;
+    if (verifies) {
       backends.services().addListener(this::onInstanceChanged);
     }
   }
@@ -81,6 +93,7 @@ public final class HomeLocator {
       if (inDoubt) {
         throw moving();
       }
+      adoptNewHome();
       return leaseVerified().onClose(lock.readLock()::unlock);
     } catch (RuntimeException e) {
       lock.readLock().unlock();
@@ -88,11 +101,46 @@ public final class HomeLocator {
     }
   }
 
+  /** Follows a change of {@code home=} on a running server, which has no data yet. */
+  private void adoptNewHome() {
+    if (verifies && !databases.isHome(home.get())) {
+      try (Lease<CoordinationStore> store = leaseVerified();
+          Lease<StorageEngine> storage = backends.lease(store.properties().name())) {
+        databases.adoptHome(storage, store.service(), Deadline.after(ADOPTION_TIMEOUT));
+      }
+    }
+  }
+
+  Optional<DeadEnd> deadEnd() {
+    return Optional.ofNullable(deadEnd);
+  }
+
+  /**
+   * Makes the store at a dead end the metadata store, and gives up its peer. This counts as a move,
+   * so that the peer cannot pass for a successor if it returns.
+   */
+  void resumeAt(Hop last, Deadline deadline) {
+    acquire(lock.writeLock(), WAIT);
+    try (Lease<CoordinationStore> store = backends.leaseCoordination(last.instance())) {
+      if (deadEnd().filter(end -> end.hop().equals(last)).isEmpty()
+          || !MoveMarker.read(store.service(), deadline).equals(Optional.of(last.marker()))) {
+        throw ServiceException.validation("The move has just changed. Run recover again.");
+      }
+      StoreIdentity.update(store.service(), StoreIdentity::afterMove, deadline);
+      last.marker().delete(store.service(), deadline);
+      databases.abandonHome();
+      backends.admission().reconsider(last.instance());
+      locate(last.instance(), deadline);
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
   /** Fails like {@link #lease} if the store is known to be unavailable. Does not block. */
   void requireAvailable() {
-    String current = problem;
+    DeadEnd current = deadEnd;
     if (current != null) {
-      throw new ServiceException(ErrorType.SERVICE_UNAVAILABLE, current);
+      throw new ServiceException(ErrorType.SERVICE_UNAVAILABLE, current.problem());
     }
     leaseVerified().close();
   }
@@ -100,13 +148,18 @@ public final class HomeLocator {
   private Lease<CoordinationStore> leaseVerified() {
     String name = home.get();
     Lease<CoordinationStore> lease = backends.leaseCoordination(name);
-    try {
-      identities.requireVerified(name);
-      return lease;
-    } catch (ServiceException e) {
+    boolean boundElsewhere = databases.boundStore().isPresent() && !databases.isHome(name);
+    if (verifies && (boundElsewhere || !backends.admission().isAdmitted(name))) {
       lease.close();
-      throw e;
+      throw unverified(name);
     }
+    return lease;
+  }
+
+  static ServiceException unverified(String home) {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "The home instance '" + home + "' has not been admitted. See health:check.");
   }
 
   /** Makes the next lease look for a marker first. */
@@ -130,7 +183,7 @@ public final class HomeLocator {
     inDoubt = false;
     try {
       String found = follow(start, null, MAX_HOPS, deadline);
-      problem = null;
+      deadEnd = null;
       if (!found.equals(home.get())) {
         LOG.info("The metadata store is on the instance '{}', not on '{}'", found, home.get());
         home.relocate(found);
@@ -146,25 +199,30 @@ public final class HomeLocator {
   }
 
   /** Ends any interrupted move on the way. {@code via} is the marker that names the instance. */
-  private String follow(String instance, @Nullable MoveMarker via, int hops, Deadline deadline) {
+  private String follow(String instance, @Nullable Hop via, int hops, Deadline deadline) {
     try (Lease<CoordinationStore> lease = leaseOnTheWay(instance, via)) {
       CoordinationStore store = lease.service();
+      Optional<StoreIdentity> identity = StoreIdentity.read(store, deadline);
       if (via != null
-          && (hops == 0 || !InstanceIdentities.holds(store, via.peerStore(), deadline))) {
+          && (hops == 0
+              || identity.filter(found -> found.hasReached(via.marker().peerStore())).isEmpty())) {
         throw lost(via, "This server's instance of that name does not hold it.");
       }
       MoveMarker marker = MoveMarker.read(store, deadline).orElse(null);
       if (marker != null) {
         boolean committed =
             via != null
-                && via.state() == State.MOVED
-                && InstanceIdentities.storeId(store, deadline).equals(Optional.of(via.peerStore()));
+                && via.marker().state() == State.MOVED
+                && identity.orElseThrow().position().equals(via.marker().peerStore());
         if (marker.state() == State.MOVED || (marker.state() == State.INCOMING && !committed)) {
-          return follow(marker.peer(), marker, hops - 1, deadline);
+          return follow(marker.peer(), new Hop(instance, marker), hops - 1, deadline);
         }
         marker.delete(store, deadline);
       }
-      identities.rebind(instance, store, deadline);
+      if (!home.is(instance) && backends.admission().isAdmitted(instance)) {
+        databases.setHome(instance, identity.orElseThrow(StoreIdentity::missing));
+        databases.markUsed(instance);
+      }
       return instance;
     } catch (StaleRevisionException e) {
       // Another server has just committed, aborted or completed the move.
@@ -172,7 +230,7 @@ public final class HomeLocator {
     }
   }
 
-  private Lease<CoordinationStore> leaseOnTheWay(String instance, @Nullable MoveMarker via) {
+  private Lease<CoordinationStore> leaseOnTheWay(String instance, @Nullable Hop via) {
     try {
       return backends.leaseCoordination(instance);
     } catch (ServiceException e) {
@@ -180,16 +238,17 @@ public final class HomeLocator {
     }
   }
 
-  private ServiceException lost(MoveMarker via, String cause) {
+  private ServiceException lost(Hop via, String cause) {
     String text =
-        via.state() == State.MOVED
+        via.marker().state() == State.MOVED
             ? "The metadata store has moved to the instance '%s'. %s See instance:diag, and compare etc/ with that of the server that moved it."
             : "A move of the metadata store from the instance '%s' was interrupted. %s Start the server that ran home:move.";
-    String message = text.formatted(via.peer(), cause);
-    if (!message.equals(problem)) {
+    String message =
+        text.formatted(via.marker().peer(), cause) + " If that database is lost, run recover.";
+    if (deadEnd().filter(last -> last.problem().equals(message)).isEmpty()) {
       LOG.info("{}", message);
     }
-    problem = message;
+    deadEnd = new DeadEnd(via, message);
     return new ServiceException(
         ErrorType.SERVICE_UNAVAILABLE, message, "The metadata store is being moved.");
   }

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 
 /**
  * Moves the metadata store to another instance. The commit point is the change of the source's
@@ -27,10 +26,9 @@ import java.util.UUID;
 public record HomeMover(
     BackendDirectory backends,
     Metadata metadata,
-    InstanceIdentities identities,
     HomeLocator homeLocator,
     StepListener<Step> onStep) {
-  private static final String STORE = InstanceIdentities.COLLECTION;
+  private static final String STORE = StoreIdentity.COLLECTION;
 
   /** The collections that a store has even if nobody has used it. */
   private static final List<String> BOOKKEEPING =
@@ -79,18 +77,18 @@ public record HomeMover(
 
   private void transfer(CoordinationStore from, CoordinationStore to, String target) {
     Deadline deadline = Deadline.after(COPY_TIMEOUT);
-    String id = UUID.randomUUID().toString();
-    Bytes leaving = new MoveMarker(State.LEAVING, target, id, 0).encode();
+    StoreIdentity source = StoreIdentity.read(from, deadline).orElseThrow(StoreIdentity::missing);
+    StoreIdentity copy = source.afterMove();
+    Bytes leaving = new MoveMarker(State.LEAVING, target, copy.position(), 0).encode();
     long revision = from.keyValues().create(STORE, MoveMarker.KEY, leaving, deadline).revision();
     onStep.accept(Step.MARKED);
     // After marking: a server that opens the store later sees the marker, and aborts the move.
     require(!from.hasOtherServers(deadline), OTHER_SERVERS, metadata.home());
     Contents contents = facet(from, metadata.home()).export(deadline);
-    String oldId = identities.assignStoreId(from, deadline);
-    facet(to, target).replace(asIncoming(contents, oldId, id), deadline);
+    facet(to, target).replace(asIncoming(contents, source, copy), deadline);
     onStep.accept(Step.COPIED);
     try {
-      Bytes moved = new MoveMarker(State.MOVED, target, id, 0).encode();
+      Bytes moved = new MoveMarker(State.MOVED, target, copy.position(), 0).encode();
       from.keyValues().update(STORE, MoveMarker.KEY, revision, moved, Deadline.after(TIMEOUT));
     } catch (StaleRevisionException e) {
       throw ServiceException.validation("Another server has started. Stop it for the move.");
@@ -98,16 +96,14 @@ public record HomeMover(
     onStep.accept(Step.COMMITTED);
   }
 
-  /** Gives the copy its own ID, so that a restored source cannot pass for it, and its marker. */
-  private Contents asIncoming(Contents source, String oldId, String id) {
+  /** Records the move in the copy, so that a restored source cannot pass for it. */
+  private Contents asIncoming(Contents source, StoreIdentity before, StoreIdentity after) {
     Map<String, Bytes> own =
         Map.of(
-            InstanceIdentities.KEY,
-            Bytes.utf8(id),
-            InstanceIdentities.FORMER + oldId,
-            Bytes.EMPTY,
+            StoreIdentity.KEY,
+            StoreIdentity.CODEC.encode(after),
             MoveMarker.KEY,
-            new MoveMarker(State.INCOMING, metadata.home(), oldId, 0).encode());
+            new MoveMarker(State.INCOMING, metadata.home(), before.position(), 0).encode());
     List<VersionedRow> rows = new ArrayList<>(source.rows());
     rows.removeIf(row -> row.collection().equals(STORE) && own.containsKey(row.key()));
     long revision = source.revision() + 1;

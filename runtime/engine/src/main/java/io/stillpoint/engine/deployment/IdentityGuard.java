@@ -36,7 +36,7 @@ public final class IdentityGuard implements ChangeGuard {
 
   private final BackendDirectory backends;
   private final Metadata metadata;
-  private final InstanceIdentities identities;
+  private final KnownDatabases databases;
   private final InstanceVerifier verifier;
   private final ServerRegistry servers;
   private final Timelines timelines;
@@ -46,14 +46,14 @@ public final class IdentityGuard implements ChangeGuard {
   public IdentityGuard(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference InstanceIdentities identities,
+      @Reference KnownDatabases databases,
       @Reference InstanceVerifier verifier,
       @Reference ServerRegistry servers,
       @Reference Timelines timelines,
       @Reference InstanceContents contents) {
     this.backends = backends;
     this.metadata = metadata;
-    this.identities = identities;
+    this.databases = databases;
     this.verifier = verifier;
     this.servers = servers;
     this.timelines = timelines;
@@ -87,13 +87,27 @@ public final class IdentityGuard implements ChangeGuard {
 
   @Override
   public boolean holdsData(String instance) {
-    return identities.isUsed(instance);
+    return databases.isUsed(instance);
   }
 
   /** Returns why the instance cannot take over the metadata store now, or empty if it can. */
   @Override
   public Optional<String> homeProblem(String instance) {
-    return identities.homeChangeProblem(instance);
+    if (isHome(instance)) {
+      return Optional.empty();
+    } else if (databases.boundStore().isPresent()) {
+      return Optional.of(
+          databases.homeRefusal(
+              "home=" + instance + " names another instance (home:move moves the store)"));
+    } else if (databases.isUsed(metadata.home())) {
+      return Optional.of(
+          "home=%s: the metadata store on '%s' is in use.".formatted(instance, metadata.home()));
+    } else if (!backends.admission().isAdmitted(instance)) {
+      return Optional.of(
+          "home=%s: no such instance is serving. Correct the name, or restart the server."
+              .formatted(instance));
+    }
+    return Optional.empty();
   }
 
   @Override

@@ -10,9 +10,10 @@ import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.InstanceProperties;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.backend.Verdict;
+import io.stillpoint.engine.codec.UnreadableRecordException;
+import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.metadata.StoreLostException;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -24,9 +25,9 @@ import org.osgi.service.component.annotations.Reference;
  *
  * <ul>
  *   <li>No {@linkplain FormatCheck earlier build} has written it.
- *   <li>The home instance has the metadata store whose ID is in the server's {@link IdentityFile}.
- *       This rule needs a data folder, and applies once there is data to lose.
- *   <li>Every instance belongs to the {@linkplain ClusterIdentity same cluster}.
+ *   <li>The home instance has the metadata store that this server is {@linkplain KnownDatabases
+ *       bound} to.
+ *   <li>Every other instance belongs to the deployment of that store.
  *   <li>Every instance is on its registered {@linkplain Timelines timeline}.
  * </ul>
  *
@@ -36,37 +37,28 @@ import org.osgi.service.component.annotations.Reference;
 public final class InstanceVerifier {
   private final BackendDirectory backends;
   private final Metadata metadata;
-  private final InstanceIdentities identities;
+  private final KnownDatabases databases;
   private final HomeLocator homeLocator;
   private final Timelines timelines;
   private final InstanceContents contents;
-
-  /** Null if the server has no data folder. */
-  private final @Nullable Path folder;
-
-  /**
-   * Whether the witnesses belong to the metadata store that this server uses. Without an identity
-   * file, they may be left from one that the operator has replaced.
-   */
-  private volatile boolean witnessesValid;
+  private final LocalState state;
 
   @Activate
   public InstanceVerifier(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference InstanceIdentities identities,
+      @Reference KnownDatabases databases,
       @Reference HomeLocator homeLocator,
       @Reference Timelines timelines,
       @Reference InstanceContents contents,
-      @Reference ServerFolder folder) {
+      @Reference LocalState state) {
     this.metadata = metadata;
-    this.identities = identities;
+    this.databases = databases;
     this.homeLocator = homeLocator;
     this.timelines = timelines;
     this.contents = contents;
     this.backends = backends;
-    this.folder = folder.path();
-    witnessesValid = identities.boundHome().isPresent();
+    this.state = state;
   }
 
   /**
@@ -74,54 +66,116 @@ public final class InstanceVerifier {
    * not concurrently for one instance.
    */
   public void admit(Lease<StorageEngine> lease, Deadline deadline) {
-    InstanceProperties instance = lease.properties();
-    if (identities.mustWaitForHome(instance.name())) {
-      throw InstanceIdentities.unverified(metadata.home());
+    String name = lease.properties().name();
+    Optional<String> damage = state.damage();
+    if (damage.isPresent()) {
+      backends.admission().decide(lease, Verdict.pending(damage.get()));
+      return;
+    } else if (!metadata.isHome(name)) {
+      requireVerifiedHome();
     }
-    Optional<String> outdated = FormatCheck.refusal(instance.name(), lease.service(), deadline);
+    Optional<String> outdated = FormatCheck.refusal(name, lease.service(), deadline);
     if (outdated.isPresent()) {
       backends.admission().reject(lease, outdated.get());
-      return;
+    } else if (locateStore(lease, deadline)) {
+      if (metadata.isHome(name)) {
+        admitHome(lease, deadline);
+      } else {
+        admitOther(lease, deadline);
+      }
     }
-    if (folder != null && !locateStore(lease, deadline)) {
-      return;
-    }
-    boolean home = folder != null && metadata.isHome(instance.name());
-    try (Lease<CoordinationStore> store =
-        home ? backends.leaseCoordination(instance.name()) : null) {
+  }
+
+  private void admitHome(Lease<StorageEngine> lease, Deadline deadline) {
+    String name = lease.properties().name();
+    try (Lease<CoordinationStore> store = backends.leaseCoordination(name)) {
       Optional<String> problem =
-          identities.membershipProblem(
-              home,
-              instance.name(),
-              instance.location(),
-              lease.service(),
-              store == null ? null : store.service(),
-              deadline);
-      if (folder != null && home != metadata.isHome(instance.name())) {
-        // The store was located meanwhile, which causes another attempt.
+          storeProblem(name, lease.properties().location(), store.service(), deadline);
+      if (!metadata.isHome(name)) {
+        // The store was located elsewhere meanwhile, which causes another attempt.
         return;
       } else if (problem.isPresent()) {
-        backends.admission().reject(lease, problem.get());
+        backends.admission().rejectUntilRecovered(lease, problem.get());
         return;
       }
-      if (home && !witnessesValid) {
-        timelines.forgetAll(requireNonNull(folder));
-        witnessesValid = true;
+      StoreIdentity identity =
+          StoreIdentity.readOrCreate(
+              lease.service(), store.service(), databases.lastStore(), deadline);
+      // Tells the backend what to expect when it reconnects.
+      lease.service().join(identity.deployment(), deadline);
+      if (databases.lastStore().filter(last -> !identity.continues(last)).isPresent()) {
+        Witness.forgetAll(state);
       }
-      Verdict verdict = timelines.verify(lease, deadline);
-      if (verdict.equals(Verdict.ADMITTED) && folder != null) {
-        String storeId = store != null ? identities.assignStoreId(store.service(), deadline) : "";
-        boolean inUse =
-            store != null
-                && (identities.boundHome().isPresent()
-                    || contents.hasTables(store.service(), deadline));
-        identities.record(instance, identities.clusterId(deadline), storeId, inUse);
-        if (home) {
-          identities.markHomeVerified();
+      Verdict verdict = verifyTimeline(lease, deadline);
+      if (verdict.equals(Verdict.ADMITTED)) {
+        boolean hasTables = contents.hasTables(store.service(), deadline);
+        databases.setHome(name, identity);
+        if (hasTables) {
+          databases.markUsed(name);
         }
       }
       backends.admission().decide(lease, verdict);
     }
+  }
+
+  private void admitOther(Lease<StorageEngine> lease, Deadline deadline) {
+    String name = lease.properties().name();
+    Optional<String> problem = membershipProblem(name, lease.service(), deadline);
+    if (problem.isPresent()) {
+      backends.admission().reject(lease, problem.get());
+      return;
+    }
+    Verdict verdict = verifyTimeline(lease, deadline);
+    // If the store was located here meanwhile, the next attempt admits the instance as the home.
+    if (!metadata.isHome(name)) {
+      backends.admission().decide(lease, verdict);
+    }
+  }
+
+  private Verdict verifyTimeline(Lease<StorageEngine> lease, Deadline deadline) {
+    Verdict verdict = timelines.verify(lease, deadline);
+    if (verdict.equals(Verdict.ADMITTED)) {
+      InstanceProperties instance = lease.properties();
+      databases.setLocation(instance.name(), instance.durable() ? instance.location() : null);
+    }
+    return verdict;
+  }
+
+  /** Until then, the deployment ID could be that of the wrong metadata store. */
+  private void requireVerifiedHome() {
+    if (!databases.isHomeVerified()) {
+      throw HomeLocator.unverified(metadata.home());
+    }
+  }
+
+  /** Returns why a store cannot be this server's metadata store, or empty if it can. */
+  private Optional<String> storeProblem(
+      String home, String location, CoordinationStore store, Deadline deadline) {
+    StoreIdentity bound = databases.boundStore().orElse(null);
+    if (bound == null
+        || StoreIdentity.read(store, deadline)
+            .filter(found -> found.continues(bound))
+            .isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        databases.homeRefusal(
+            databases.isHome(home)
+                ? (location.isEmpty() ? "its database" : location) + " does not hold it"
+                : "the home is now '" + home + "', which does not hold it"));
+  }
+
+  /** Lets a database join this deployment, and returns a problem if it has joined another. */
+  private Optional<String> membershipProblem(
+      String instance, StorageEngine storage, Deadline deadline) {
+    requireVerifiedHome();
+    StoreIdentity own = databases.lastStore().orElseThrow();
+    String joined = storage.join(own.deployment(), deadline);
+    return own.owns(instance, joined, backends.isShared(instance))
+        ? Optional.empty()
+        : Optional.of(
+            "Backend instance '%s' belongs to deployment %s, but this server belongs to deployment %s. Give the instance its own database or, if it is the home instance of other servers, make it this server's home instance too."
+                .formatted(instance, joined, own.deployment()));
   }
 
   /** Takes the first look at an instance's store. Returns false if that rejects the instance. */
@@ -132,6 +186,16 @@ public final class InstanceVerifier {
         homeLocator.locate(name, deadline);
       }
       return true;
+    } catch (UnreadableRecordException e) {
+      String reason =
+          "The metadata store on the instance '%s' is damaged, or another build of Stillpoint has written it. Restore it, or export its tables with that build. %s";
+      backends.admission().reject(lease, reason.formatted(name, e.getMessage()));
+      return false;
+    } catch (ServiceException e) {
+      homeLocator
+          .deadEnd()
+          .ifPresent(end -> backends.admission().decide(lease, Verdict.pending(end.problem())));
+      throw e;
     } catch (StorageException e) {
       if (!StoreLostException.isCauseOf(e)) {
         // The backend may be reporting a loss in its own words, so the operator must see them.
@@ -150,15 +214,14 @@ public final class InstanceVerifier {
   /** Returns whether an instance is the home, or has replaced a home that was since restored. */
   private boolean leadsToStore(InstanceProperties instance, Deadline deadline) {
     boolean home = metadata.isHome(instance.name());
-    if (home
-        || !instance.durable()
-        || !identities.isHomeVerified()
-        || identities.boundHome().isEmpty()) {
+    StoreIdentity bound = databases.boundStore().orElse(null);
+    if (home || !instance.durable() || bound == null) {
       return home;
     }
     try (Lease<CoordinationStore> store = backends.leaseCoordination(instance.name())) {
-      return InstanceIdentities.succeeds(
-              store.service(), identities.boundHome().orElseThrow().store(), deadline)
+      return StoreIdentity.read(store.service(), deadline)
+              .filter(found -> found.continues(bound) && !bound.continues(found))
+              .isPresent()
           && MoveMarker.read(store.service(), deadline).isEmpty();
     }
   }
@@ -175,15 +238,22 @@ public final class InstanceVerifier {
       StorageEngine storage,
       @Nullable CoordinationStore store,
       Deadline deadline) {
-    boolean home = metadata.isHome(instance);
+    // A running server does not change to another deployment, even before it has data.
+    boolean byStore =
+        metadata.isHome(instance)
+            && (databases.boundStore().isPresent() || !databases.isHomeVerified());
     return FormatCheck.refusal(instance, storage, deadline)
-        .or(() -> identities.membershipProblem(home, instance, location, storage, store, deadline))
+        .or(
+            () ->
+                byStore
+                    ? storeProblem(instance, location, requireNonNull(store), deadline)
+                    : membershipProblem(instance, storage, deadline))
         .or(() -> timelineProblem(instance, location, storage, deadline));
   }
 
   private Optional<String> timelineProblem(
       String instance, String location, StorageEngine storage, Deadline deadline) {
-    return !identities.isUsed(instance) || timelines.isUpToDate(instance, storage, deadline)
+    return !databases.isUsed(instance) || timelines.isUpToDate(instance, storage, deadline)
         ? Optional.empty()
         : Optional.of(
             ("The instance '%s' holds data, but %s is another database or an outdated copy. To move"
@@ -191,14 +261,25 @@ public final class InstanceVerifier {
                 .formatted(instance, location.isEmpty() ? "the new database" : location));
   }
 
-  /** Reads which instances hold tables. Other servers may have created, moved or deleted some. */
+  /** Notices what other servers have done: moved or detached the store, or placed tables. */
   public void refresh(Deadline deadline) {
-    if (folder == null) {
-      return;
-    }
+
     try (Lease<CoordinationStore> store = metadata.lease()) {
       MoveMarker.read(store.service(), deadline).ifPresent(marker -> homeLocator.doubt());
+      if (hasAnotherId(store.service(), deadline)) {
+        backends.admission().reconsider(metadata.home());
+        return;
+      }
     }
-    identities.refreshUsed(() -> contents.instancesWithTables(deadline), deadline);
+    databases.refreshUsed(() -> contents.instancesWithTables(deadline));
+  }
+
+  /** A bound server's store that has no ID may be in the middle of a restore, and is left alone. */
+  private boolean hasAnotherId(CoordinationStore store, Deadline deadline) {
+    StoreIdentity last = databases.lastStore().orElse(null);
+    return last != null
+        && StoreIdentity.read(store, deadline)
+            .map(found -> !found.deployment().equals(last.deployment()))
+            .orElse(databases.boundStore().isEmpty());
   }
 }

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +29,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Reads never block.
  */
-@Component(service = LocalState.class)
+@Component(service = LocalState.class, immediate = true)
 public final class LocalState {
   private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
 
   /** The number of appended lines after which the file is rewritten, to keep it small. */
   private static final int MAX_APPENDS = 200;
+
+  private static final Pattern NAME = Pattern.compile("[\\w./-]+");
+  private static final RecordCodec<Optional<String>> TEXT =
+      RecordCodec.json("local note", fields -> fields.optionalText("text", text -> text));
 
   private final @Nullable StateFile file;
   private final Map<String, String> sections = new ConcurrentHashMap<>();
@@ -42,6 +48,7 @@ public final class LocalState {
   private Map<String, String> synced = Map.of();
   private int appendsLeft;
   private boolean failing;
+  private boolean closed;
 
   @Activate
   public LocalState(BundleContext context) {
@@ -74,7 +81,21 @@ public final class LocalState {
    * @param initial the value until one is set
    */
   public <T> Section<T> section(String name, RecordCodec<T> codec, T initial) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("'" + name + "' cannot name a part of the local state.");
+    }
     return new Section<>(name, codec, initial);
+  }
+
+  /** Returns a section that holds one text. */
+  public Section<Optional<String>> text(String name) {
+    return section(name, TEXT, Optional.empty());
+  }
+
+  /** Ends all writes, so that a late thread cannot overwrite the file of a restarted engine. */
+  @Deactivate
+  public synchronized void close() {
+    closed = true;
   }
 
   /**
@@ -93,7 +114,7 @@ public final class LocalState {
 
   /** Durably removes the sections whose names have a prefix. Fails like {@link Section#set}. */
   public synchronized void forget(String prefix) {
-    if (sections.keySet().removeIf(name -> name.startsWith(prefix)) || failing) {
+    if (sections.keySet().removeIf(name -> name.startsWith(prefix))) {
       save();
     }
   }
@@ -107,7 +128,10 @@ public final class LocalState {
 
   private void markDamaged(Exception cause) {
     String path = file == null ? "The local state" : file.path().toString();
-    damage = Optional.of("%s is unreadable or damaged (%s).".formatted(path, cause.getMessage()));
+    damage =
+        Optional.of(
+            "%s is unreadable or damaged (%s). Check its owner and mode, or run recover."
+                .formatted(path, cause.getMessage()));
   }
 
   private synchronized void sync(String name) {
@@ -118,7 +142,7 @@ public final class LocalState {
 
   private synchronized void append(String name) {
     String json = sections.get(name);
-    if (file == null || json == null || damage.isPresent()) {
+    if (closed || file == null || json == null || damage.isPresent()) {
       return;
     }
     boolean reported = failing;
@@ -145,7 +169,7 @@ public final class LocalState {
   }
 
   private void replaceFile() {
-    if (file == null) {
+    if (closed || file == null) {
       return;
     }
     Map<String, String> snapshot = new ConcurrentHashMap<>(sections);

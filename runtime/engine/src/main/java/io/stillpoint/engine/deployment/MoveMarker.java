@@ -15,7 +15,7 @@ import java.util.Optional;
  * The row that marks a metadata store as part of a move. Only a store without one is ever used.
  *
  * @param peer the instance at the other end of the move
- * @param peerStore the ID of the store there
+ * @param peerStore the {@linkplain StoreIdentity#position position} of the store there
  * @param revision the revision of the row, or 0 if not yet stored
  */
 record MoveMarker(State state, String peer, String peerStore, long revision) {
@@ -31,10 +31,7 @@ record MoveMarker(State state, String peer, String peerStore, long revision) {
   }
 
   static Optional<MoveMarker> read(CoordinationStore store, Deadline deadline) {
-    return store
-        .keyValues()
-        .get(InstanceIdentities.COLLECTION, KEY, deadline)
-        .map(MoveMarker::decode);
+    return store.keyValues().get(StoreIdentity.COLLECTION, KEY, deadline).map(MoveMarker::decode);
   }
 
   static MoveMarker decode(VersionedRow row) {
@@ -58,6 +55,6 @@ record MoveMarker(State state, String peer, String peerStore, long revision) {
 
   /** Deletes the marker, or throws {@code StaleRevisionException} if it has changed. */
   void delete(CoordinationStore store, Deadline deadline) {
-    store.keyValues().delete(InstanceIdentities.COLLECTION, KEY, revision, deadline);
+    store.keyValues().delete(StoreIdentity.COLLECTION, KEY, revision, deadline);
   }
 }

@@ -25,16 +25,16 @@ import org.osgi.service.component.annotations.Reference;
     property = "hc.name=timelines")
 public final class RollbackCheck implements HealthCheck, MetricSource {
   private final BackendDirectory backends;
-  private final InstanceIdentities identities;
+  private final KnownDatabases databases;
   private final Timelines timelines;
 
   @Activate
   public RollbackCheck(
       @Reference BackendDirectory backends,
-      @Reference InstanceIdentities identities,
+      @Reference KnownDatabases databases,
       @Reference Timelines timelines) {
     this.backends = backends;
-    this.identities = identities;
+    this.databases = databases;
     this.timelines = timelines;
   }
 
@@ -64,7 +64,7 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
 
   private Optional<String> overdueStamp(String instance) {
     return backends.isServing(instance)
-            && identities.isUsed(instance)
+            && databases.isUsed(instance)
             && timelines.isStampOverdue(instance)
         ? Optional.of(
             ("'%s' has not been stamped for over a minute, so a restore to this period would go"

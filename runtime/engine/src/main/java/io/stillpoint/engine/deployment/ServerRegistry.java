@@ -9,20 +9,18 @@ import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.BackendDirectory;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.deployment.Sightings.Sighting;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.stillpoint.support.coordination.EpochMark;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -106,28 +104,27 @@ public final class ServerRegistry {
   public ServerRegistry(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference ServerFolder folder) {
+      @Reference LocalState state) {
     this.metadata = metadata;
-    String newId = UUID.randomUUID().toString().substring(0, 8);
-    id = readId(folder.path(), newId);
-    isNew = id.equals(newId);
-    backends.services().identifyServer(id, folder.path());
+    LocalState.Section<Optional<String>> saved = state.text("server");
+    isNew = saved.get().isEmpty();
+    id = readId(saved);
+    backends
+        .services()
+        .identifyServer(id, instance -> new EpochMark(new InstanceNote(state, instance, "epoch")));
   }
 
-  private static String readId(@Nullable Path dataFolder, String id) {
+  private static String readId(LocalState.Section<Optional<String>> saved) {
+    String id = saved.get().orElseGet(() -> UUID.randomUUID().toString().substring(0, 8));
     try {
-      if (dataFolder != null) {
-        Path file = Files.createDirectories(dataFolder.resolve("data")).resolve("server.id");
-        boolean exists = Files.exists(file) && !Files.readString(file).isBlank();
-        return Files.readString(exists ? file : Files.writeString(file, id)).strip();
-      }
-    } catch (IOException e) {
-      LOG.warn("The server's ID will change at the next start: {}", e.toString());
+      saved.set(Optional.of(id));
+    } catch (AdminException e) {
+      LOG.warn("The server's ID may change at the next start: {}", e.toString());
     }
     return id;
   }
 
-  /** Returns this server's ID, which is kept in {@code data/server.id}. */
+  /** Returns this server's ID, which is kept in the {@link LocalState}. */
   public String id() {
     return id;
   }

@@ -13,7 +13,6 @@ import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.deployment.timeline.Timeline.Cause;
-import io.stillpoint.engine.deployment.timeline.Witness;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;

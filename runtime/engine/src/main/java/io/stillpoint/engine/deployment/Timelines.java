@@ -14,7 +14,6 @@ import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
 import io.stillpoint.engine.deployment.timeline.Timeline;
-import io.stillpoint.engine.deployment.timeline.Witness;
 import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Retry;
@@ -64,6 +63,7 @@ public final class Timelines {
   private final ServerRegistry servers;
   private final InstanceContents contents;
   private final @Nullable Path folder;
+  private final LocalState state;
   private final Map<String, Tracked> instances = new ConcurrentHashMap<>();
 
   /** What this server remembers of an instance. The lock admits one check at a time. */
@@ -106,7 +106,9 @@ public final class Timelines {
       @Reference Metadata metadata,
       @Reference ServerRegistry servers,
       @Reference InstanceContents contents,
-      @Reference ServerFolder folder) {
+      @Reference ServerFolder folder,
+      @Reference LocalState state) {
+    this.state = state;
     this.backends = backends;
     this.metadata = metadata;
     this.servers = servers;
@@ -169,12 +171,6 @@ public final class Timelines {
     return check(lease, TimelineCheck::verify, deadline);
   }
 
-  /** Forgets what this server has verified, because it is starting on another metadata store. */
-  void forgetAll(Path dataFolder) {
-    instances.clear();
-    Witness.deleteAll(dataFolder);
-  }
-
   /** Returns whether a database has the last stamp that this server has verified, if any. */
   boolean isUpToDate(String instance, StorageEngine candidate, Deadline deadline) {
     History expected = history(instance).orElse(null);
@@ -227,7 +223,7 @@ public final class Timelines {
             target.name(),
             name ->
                 new Tracked(
-                    new Witness(folder, name, backends.clock()),
+                    new Witness(state, name, backends.clock()),
                     new Probation(backends.clock()),
                     new ReentrantLock()));
     acquire(known.lock(), target.name(), deadline);

@@ -14,7 +14,6 @@ import io.stillpoint.engine.backend.InstanceState;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.engine.deployment.HomeLocator;
 import io.stillpoint.engine.deployment.HomeMover;
-import io.stillpoint.engine.deployment.InstanceIdentities;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.ServerRegistry.Peer;
@@ -115,7 +114,6 @@ public final class ServerAdmin implements Servers {
       BundleContext context,
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
-      @Reference InstanceIdentities identities,
       @Reference HomeLocator homeLocator,
       @Reference ServerRegistry servers,
       @Reference KeyFolder keys,
@@ -125,7 +123,7 @@ public final class ServerAdmin implements Servers {
     this.metadata = metadata;
     this.keys = keys;
     this.jobs = jobs;
-    mover = new HomeMover(backends, metadata, identities, homeLocator, StepListener.none());
+    mover = new HomeMover(backends, metadata, homeLocator, StepListener.none());
     this.servers = servers;
     startup = backends.clock().after(STARTUP);
     // Two threads, because a health check can take seconds, and must not delay a heartbeat.

@@ -352,8 +352,7 @@ class KeyRingTest {
     SensitiveRecord genuine = new SensitiveRecord("test/genuine", "{}");
     SensitiveRecord copied = new SensitiveRecord("test/copied", "{}");
     signatures.sign(List.of(genuine));
-    SignatureRows rows =
-        new SignatureRows(engine.deployment.metadata, engine.deployment.identities);
+    SignatureRows rows = new SignatureRows(engine.deployment.metadata, engine.deployment.id);
     String mac = rows.find(genuine.key()).orElseThrow().mac();
     rows.put(rows.prepare(copied).withMac(mac));
 

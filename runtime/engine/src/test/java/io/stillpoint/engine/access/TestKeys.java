@@ -34,7 +34,7 @@ public final class TestKeys {
     RecordSignatures signatures = signatures(deployment, folder);
     DeploymentStore records =
         new DeploymentStore(
-            deployment.metadata, deployment.identities, deployment.servers, signatures, state);
+            deployment.metadata, deployment.id, deployment.servers, signatures, state);
     return new KeyRing(rows(deployment), signatures, folder, records, state, options);
   }
 
@@ -57,12 +57,11 @@ public final class TestKeys {
   }
 
   private static RecordSignatures signatures(TestDeployment deployment, KeyFolder folder) {
-    return new RecordSignatures(
-        deployment.metadata, deployment.identities, folder, rows(deployment));
+    return new RecordSignatures(deployment.metadata, deployment.id, folder, rows(deployment));
   }
 
   private static KeyRows rows(TestDeployment deployment) {
-    return new KeyRows(deployment.metadata, deployment.identities);
+    return new KeyRows(deployment.metadata, deployment.databases);
   }
 
   public static List<String> fingerprints(KeyRing ring) {

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 
 /** Wires one server's components of the deployment and catalog layers, as Felix does. */
 public final class TestDeployment {
-  public final InstanceIdentities identities;
+  public final LocalState state;
+  public final KnownDatabases databases;
+  public final DeploymentId id;
+  public final IdentityFindings identityFindings;
   public final HomeLocator homeLocator;
   public final Metadata metadata;
   public final ServerRegistry servers;
@@ -27,17 +30,20 @@ public final class TestDeployment {
 
   private TestDeployment(BackendDirectory backends, HomeName homeName, Path path) {
     ServerFolder folder = new ServerFolder(path);
-    identities = new InstanceIdentities(backends, homeName, folder);
-    homeLocator = new HomeLocator(backends, homeName, identities, folder);
+    state = path == null ? LocalState.inMemory() : LocalState.in(path);
+    databases = new KnownDatabases(state);
+    homeLocator = new HomeLocator(backends, homeName, databases, folder);
     metadata = new Metadata(backends, homeName, homeLocator);
-    servers = new ServerRegistry(backends, metadata, folder);
-    registry = new NameRegistry(metadata, identities);
+    servers = new ServerRegistry(backends, metadata, state);
+    id = new DeploymentId(backends, metadata, databases);
+    registry = new NameRegistry(metadata, databases);
     contents = new CatalogContents(metadata, registry);
-    timelines = new Timelines(backends, metadata, servers, contents, folder);
+    timelines = new Timelines(backends, metadata, servers, contents, folder, state);
     knownTimelines = new KnownTimelines(backends, timelines);
     verifier =
         new InstanceVerifier(
-            backends, metadata, identities, homeLocator, timelines, contents, folder);
+            backends, metadata, databases, homeLocator, timelines, contents, state);
+    identityFindings = new IdentityFindings(backends, homeName, state, databases, homeLocator);
     definitions = new DefinitionCache();
     placementRules = new PlacementRules(backends, metadata, servers, timelines);
     inventory = new Inventory(backends, metadata, registry, definitions);

@@ -33,7 +33,6 @@ import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.config.IdentityFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -554,7 +553,7 @@ class TimelinesTest {
         true,
         BackendProperties.UPDATE_MODE,
         mode.name(),
-        IdentityFile.LOCATION,
+        BackendProperties.LOCATION,
         at.name);
   }
 

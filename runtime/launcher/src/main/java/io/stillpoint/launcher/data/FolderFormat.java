@@ -16,7 +16,7 @@ import java.util.Optional;
  * data/format}, so that it is copied, restored and deleted with the files that it describes.
  */
 final class FolderFormat {
-  static final int CURRENT = 1;
+  static final int CURRENT = 2;
 
   /** The format of a folder that a server has used without recording a number. */
   private static final int UNNUMBERED = 0;

@@ -8,7 +8,7 @@ import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.SuppliedKey;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.IdentityFile;
+import io.stillpoint.support.config.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +19,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,9 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   /** Selects the status that the plugins bundle publishes while the server catches up. */
   private static final String CATCHING_UP =
       "(" + ConfigurationStatus.PID + "=" + ConfigurationProperties.STARTUP_PID + ")";
+
+  /** Finds the last home in the section {@code databases} of the local state. */
+  private static final Pattern LAST_HOME = Pattern.compile("^\\{\"home\":\"([^\"]+)\"");
 
   private final BundleContext context;
   private final Bundle framework;
@@ -282,7 +287,7 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     }
     InstanceStatus status = InstanceStatus.of(reference);
     Optional<String> reason = reason(reference, "stillpoint.status.reason");
-    if (status == InstanceStatus.FAILED) {
+    if (status == InstanceStatus.FAILED && reference.getProperty("stillpoint.objection") == null) {
       throw new LaunchException(ExitStatus.STORAGE, name + " has failed: " + reason.orElse(""));
     }
     return new State(
@@ -331,15 +336,12 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private String previousHome() {
     String data = context.getProperty("stillpoint.data");
     try {
-      return (data == null ? List.<IdentityFile>of() : IdentityFile.readAll(Path.of(data)))
-          .stream()
-              .filter(known -> known.bindsStore() && !known.instance().equals(home))
-              .map(
-                  known ->
-                      ". This server's metadata store is on another instance: set home="
-                          + known.instance())
-              .findAny()
-              .orElse("");
+      String known =
+          data == null ? "" : new StateFile(Path.of(data)).read().getOrDefault("databases", "");
+      Matcher last = LAST_HOME.matcher(known);
+      return last.find() && !last.group(1).equals(home)
+          ? ". This server's metadata store is on another instance: set home=" + last.group(1)
+          : "";
     } catch (IOException e) {
       // The engine reports a damaged file once the home instance is defined.
       return "";

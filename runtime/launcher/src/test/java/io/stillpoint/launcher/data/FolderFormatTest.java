@@ -33,7 +33,8 @@ class FolderFormatTest {
     "data/server.id, x, an earlier build of Stillpoint (format 0)",
     "data/main.identity, x, an earlier build of Stillpoint (format 0)",
     "data/local.db-epoch, x, an earlier build of Stillpoint (format 0)",
-    "data/format, 2, start the newer version",
+    "data/format, 1, an earlier build of Stillpoint (format 1)",
+    "data/format, 3, start the newer version",
     "data/format, '', has no format number",
     "data/format, one, has no format number"
   })
@@ -51,7 +52,7 @@ class FolderFormatTest {
   @ValueSource(
       strings = {
         // Provisioned by an operator.
-        "etc/stillpoint.cfg deploy/acme.jar keys/master.key data/deployment/record.json",
+        "etc/stillpoint.cfg deploy/acme.jar keys/master.key ",
         // With a restored database.
         "data/local.db",
         // After a crash during the first start.
@@ -66,13 +67,13 @@ class FolderFormatTest {
 
     DataFolder.open(root).close();
 
-    assertEquals("1\n", Files.readString(root.resolve("data/format")));
+    assertEquals("2\n", Files.readString(root.resolve("data/format")));
   }
 
   @Test
   void reopensUsedFolderWithoutRecreatingDefaultFiles() throws Exception {
     DataFolder.open(root).close();
-    write("data/server.id", "x");
+    write("data/state.json", "x");
     Path deleted = root.resolve("etc").resolve(DefaultFiles.INSTANCE_FILE);
     Files.delete(deleted);
 

@@ -5,7 +5,6 @@ import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.engine.admin.InstanceControl;
-import io.stillpoint.support.config.IdentityFile;
 import java.util.Objects;
 import java.util.Optional;
 import org.osgi.framework.Constants;
@@ -23,12 +22,12 @@ record StorageService(ServiceReference<StorageEngine> reference) {
 
   /** Returns the database as the backend describes it, or an empty string. */
   String location() {
-    return text(IdentityFile.LOCATION);
+    return text(BackendProperties.LOCATION);
   }
 
   /** Returns whether the backend has trials that only validate. It then declares a location. */
   boolean canValidate() {
-    return reference.getProperty(IdentityFile.LOCATION) != null;
+    return reference.getProperty(BackendProperties.LOCATION) != null;
   }
 
   boolean isDurable() {

@@ -1,6 +1,6 @@
 package io.stillpoint.server.metadata;
 
-import java.nio.file.Path;
+import io.stillpoint.support.coordination.EpochMark;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
  * The server that uses a {@link GenericStore}.
  *
  * @param id unique among the servers; a restarted server with the same ID replaces its predecessor
- * @param mark the file of the {@code EpochMark}, or null if the server keeps no files
+ * @param mark null if the server remembers nothing across a restart
  * @param shared whether other servers can have the database open at the same time
  * @param heartbeatInterval the pause between heartbeats; the same on all servers
  */
-public record Member(String id, @Nullable Path mark, boolean shared, Duration heartbeatInterval) {
+public record Member(
+    String id, @Nullable EpochMark mark, boolean shared, Duration heartbeatInterval) {
   /** Creates a member that writes a heartbeat every two seconds. */
-  public Member(String id, @Nullable Path mark, boolean shared) {
+  public Member(String id, @Nullable EpochMark mark, boolean shared) {
     this(id, mark, shared, Duration.ofSeconds(2));
   }
 

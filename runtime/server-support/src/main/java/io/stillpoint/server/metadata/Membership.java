@@ -7,7 +7,6 @@ import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.coordination.EpochMark;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -144,10 +143,13 @@ final class Membership {
 
   private void beat(Deadline deadline) {
     highest = table.transact(deadline, transaction -> beat(transaction, deadline));
+    EpochMark mark = member.get().mark();
     try {
-      writeMark(highest);
+      if (mark != null) {
+        mark.writeWithoutSync(highest);
+      }
       markFailing = false;
-    } catch (TransientException e) {
+    } catch (IOException e) {
       if (!markFailing) {
         LOG.warn("After a restart, this server could overlook a restore. {}", e.getMessage());
       }
@@ -270,19 +272,19 @@ final class Membership {
   }
 
   private long readMark() {
-    Path file = member.get().mark();
+    EpochMark mark = member.get().mark();
     try {
-      return file == null ? 0 : new EpochMark(file).read();
+      return mark == null ? 0 : mark.read();
     } catch (IOException e) {
       throw new TransientException("Cannot open the metadata store: " + e.getMessage(), e);
     }
   }
 
   private void writeMark(long number) {
-    Path file = member.get().mark();
+    EpochMark mark = member.get().mark();
     try {
-      if (file != null) {
-        new EpochMark(file).write(number);
+      if (mark != null) {
+        mark.write(number);
       }
     } catch (IOException e) {
       throw new TransientException("Cannot record the recovery epoch: " + e.getMessage(), e);

@@ -18,8 +18,8 @@ public final class StoreLostException extends Exception {
   static TransientException error(String finding) {
     return new TransientException(
         ("The hidden table that holds the metadata store %s. It had the table names, access keys"
-                + " and jobs, so it is not created again. Restore the database, or see \"A lost"
-                + " metadata table\" in docs/operating/database-rollback.md.")
+                + " and jobs, so it is not created again. Restore the database. Without a"
+                + " backup, make a new instance the home, restart, and run recover.")
             .formatted(finding),
         new StoreLostException());
   }

@@ -22,6 +22,7 @@ import io.stillpoint.api.storage.WriteId;
 import io.stillpoint.server.metadata.GenericStore;
 import io.stillpoint.server.metadata.Member;
 import io.stillpoint.support.concurrent.Stages;
+import io.stillpoint.support.coordination.EpochMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ final class WithGenericStore implements BackendUnderTest {
     synchronized (servers) {
       int number = servers.nextClearBit(0);
       servers.set(number);
-      Member member = new Member("server " + number, mark(number), isShared());
+      Member member = new Member("server " + number, new EpochMark(mark(number)), isShared());
       return new WithStore(plain, member, () -> release(number));
     }
   }

@@ -1,7 +1,7 @@
 package io.stillpoint.engine.deployment.masterkey;
 
 import io.stillpoint.api.storage.Deadline;
-import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.RecordSigner;
 import io.stillpoint.engine.deployment.SensitiveRecord;
@@ -40,12 +40,12 @@ public final class RecordSignatures implements RecordSigner {
   @Activate
   public RecordSignatures(
       @Reference Metadata metadata,
-      @Reference InstanceIdentities identities,
+      @Reference DeploymentId deploymentId,
       @Reference KeyFolder folder,
       @Reference SecretsInUse secrets) {
     this.folder = folder;
     this.secrets = secrets;
-    rows = new SignatureRows(metadata, identities);
+    rows = new SignatureRows(metadata, deploymentId);
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
-import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.Rows;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the signatures of records. Blocks, and fails as {@link Metadata} does. */
-public record SignatureRows(Metadata metadata, InstanceIdentities identities) {
+public record SignatureRows(Metadata metadata, DeploymentId deploymentId) {
   static final MetadataCollection COLLECTION = MetadataCollection.SIGNATURES;
 
   List<StoredSignature> list() {
@@ -69,6 +69,6 @@ public record SignatureRows(Metadata metadata, InstanceIdentities identities) {
   }
 
   private String cluster() {
-    return identities.clusterId(Deadline.after(RecordSignatures.TIMEOUT));
+    return deploymentId.get(Deadline.after(RecordSignatures.TIMEOUT));
   }
 }

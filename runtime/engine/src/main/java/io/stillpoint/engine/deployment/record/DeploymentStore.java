@@ -3,7 +3,7 @@ package io.stillpoint.engine.deployment.record;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.deployment.InstanceIdentities;
+import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
@@ -44,7 +44,7 @@ public final class DeploymentStore {
   private static final int MAX_ATTEMPTS = 10;
   private static final Retry RETRY = Retry.onResult().atMost(MAX_ATTEMPTS);
 
-  private final InstanceIdentities identities;
+  private final DeploymentId deploymentId;
   private final ServerRegistry servers;
   private final RecordSignatures signatures;
   private final LocalState state;
@@ -63,11 +63,11 @@ public final class DeploymentStore {
   @Activate
   public DeploymentStore(
       @Reference Metadata metadata,
-      @Reference InstanceIdentities identities,
+      @Reference DeploymentId deploymentId,
       @Reference ServerRegistry servers,
       @Reference RecordSignatures signatures,
       @Reference LocalState state) {
-    this.identities = identities;
+    this.deploymentId = deploymentId;
     this.servers = servers;
     this.signatures = signatures;
     this.state = state;
@@ -400,7 +400,7 @@ public final class DeploymentStore {
   }
 
   String deploymentId() {
-    return identities.clusterId(Deadline.after(TIMEOUT));
+    return deploymentId.get(Deadline.after(TIMEOUT));
   }
 
   private boolean isFromOtherDeployment() {

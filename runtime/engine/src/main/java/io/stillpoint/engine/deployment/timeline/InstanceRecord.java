@@ -6,6 +6,7 @@ import static io.stillpoint.engine.codec.FieldType.objectOf;
 import static io.stillpoint.engine.codec.FieldType.setOf;
 
 import io.stillpoint.api.bytes.Bytes;
+import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.timeline.Timeline.Cause;
@@ -23,15 +24,15 @@ import java.util.Set;
  */
 public record InstanceRecord(
     History history, Set<String> addresses, long heartbeats, String acknowledged) {
+  public static final Layout<InstanceRecord> LAYOUT =
+      fields ->
+          new InstanceRecord(
+              fields.required("history", objectOf(History.LAYOUT), InstanceRecord::history),
+              fields.required("addresses", setOf(TEXT), InstanceRecord::addresses),
+              fields.required("heartbeats", LONG, InstanceRecord::heartbeats),
+              fields.required("acknowledged", TEXT, InstanceRecord::acknowledged));
   private static final RecordCodec<InstanceRecord> CODEC =
-      RecordCodec.json(
-          "instance record",
-          fields ->
-              new InstanceRecord(
-                  fields.required("history", objectOf(History.LAYOUT), InstanceRecord::history),
-                  fields.required("addresses", setOf(TEXT), InstanceRecord::addresses),
-                  fields.required("heartbeats", LONG, InstanceRecord::heartbeats),
-                  fields.required("acknowledged", TEXT, InstanceRecord::acknowledged)));
+      RecordCodec.json("instance record", LAYOUT);
 
   public InstanceRecord {
     addresses = Set.copyOf(addresses);

@@ -9,11 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.engine.deployment.HomeMover.Step;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.support.config.IdentityFile;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +133,7 @@ class GenericHomeTest {
 
   /** Follows "A lost metadata table" in the guide to restores. */
   @Test
-  void adoptsTablesOfOnlyInstanceAfterLossOfItsStore() throws IOException {
+  void adoptsTablesOfOnlyInstanceAfterLossOfItsStore() {
     Path data = folder.resolve("a");
     SwapServer server = start("a", HOME).awaitServing();
     server.create("Music");
@@ -147,12 +145,6 @@ class GenericHomeTest {
     stop(server);
     deleteMetadataTable();
 
-    // As if the old home had been the only instance.
-    for (String other : List.of("local", "left")) {
-      Files.delete(IdentityFile.path(data, other));
-    }
-    Path identity = IdentityFile.path(data, HOME);
-    Files.writeString(identity, Files.readString(identity).replaceFirst("(?m)^store=.*", "store="));
     try (TestBackend empty = TestBackend.inMemory();
         SwapServer next =
             new SwapServer(
@@ -161,6 +153,8 @@ class GenericHomeTest {
                 Duration.ofHours(1),
                 "new",
                 data)) {
+      await("a rejection", () -> next.backends.admission().rejection("new").isPresent());
+      Remedies.apply(next.deployment.identityFindings, "home/new", "abandon");
       next.awaitServing().recover("Music", "use-" + HOME);
 
       assertEquals(item, next.get("Music", 1));

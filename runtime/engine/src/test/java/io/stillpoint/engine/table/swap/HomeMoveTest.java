@@ -85,7 +85,6 @@ class HomeMoveTest {
     new HomeMover(
             server.backends,
             server.deployment.metadata,
-            server.deployment.identities,
             server.deployment.homeLocator,
             StepListeners.of(onStep))
         .moveTo(target);

@@ -1,0 +1,73 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.backend.Lease;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Provides the one ID of this deployment (OPS-25). The ID is created with the metadata store and
+ * moves with it. Databases, signatures and the backup store are all bound to it.
+ *
+ * <p>Methods fail as those of {@link Metadata} do. Thread-safe.
+ */
+@Component(service = DeploymentId.class)
+public final class DeploymentId {
+  private final BackendDirectory backends;
+  private final Metadata metadata;
+  private final KnownDatabases databases;
+
+  @Activate
+  public DeploymentId(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference KnownDatabases databases) {
+    this.backends = backends;
+    this.metadata = metadata;
+    this.databases = databases;
+  }
+
+  /**
+   * Returns the ID. Do not cache it, because {@code recover} can change it. This needs no database
+   * once the home has been admitted, or if this server has seen data in it before.
+   */
+  public String get(Deadline deadline) {
+    return databases
+        .boundStore()
+        .or(
+            () ->
+                databases
+                    .lastStore()
+                    .filter(
+                        last -> databases.isHomeVerified() && databases.isHome(metadata.home())))
+        .orElseGet(() -> load(deadline))
+        .deployment();
+  }
+
+  private StoreIdentity load(Deadline deadline) {
+    try (Lease<CoordinationStore> store = metadata.lease();
+        Lease<StorageEngine> home = backends.lease(metadata.home())) {
+      return databases.adoptHome(home, store.service(), deadline);
+    }
+  }
+
+  /**
+   * Makes a clone a deployment of its own, and returns its new ID. From then on, it rejects the
+   * original's shared databases, and signatures made under the old ID are invalid.
+   */
+  public String renew(Deadline deadline) {
+    try (Lease<CoordinationStore> store = metadata.lease();
+        Lease<StorageEngine> home = backends.lease(metadata.home())) {
+      String joined = home.service().join(get(deadline), deadline);
+      StoreIdentity renewed =
+          StoreIdentity.update(
+              store.service(), old -> old.afterDetaching(metadata.home(), joined), deadline);
+      databases.setHome(metadata.home(), renewed);
+      return renewed.deployment();
+    }
+  }
+}

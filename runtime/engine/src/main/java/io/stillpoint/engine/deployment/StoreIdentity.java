@@ -1,0 +1,154 @@
+package io.stillpoint.engine.deployment;
+
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.listOf;
+import static io.stillpoint.engine.codec.FieldType.mapOf;
+import static io.stillpoint.engine.codec.FieldType.setOf;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.VersionedRow;
+import io.stillpoint.api.error.StaleRevisionException;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.api.storage.StorageEngine;
+import io.stillpoint.engine.codec.Layout;
+import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.protocol.error.ErrorType;
+import io.stillpoint.protocol.error.ServiceException;
+import io.stillpoint.server.metadata.GenericStore;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The row that says whose metadata store this is. See docs/internals/identity.md. Immutable.
+ *
+ * <p>{@link StorageEngine#join} binds a database to a deployment ID for good. A deployment that
+ * takes databases over from another therefore lists the IDs that they carry.
+ *
+ * @param deployment the deployment ID
+ * @param moves a nonce for each move of the store, oldest first. A counter would not do, because it
+ *     repeats after an aborted move or a restore
+ * @param inherited the IDs of the deployments whose lost or unused store this one has replaced
+ * @param detached if this deployment began as a clone, the original's ID by the name of the
+ *     instance that was cloned
+ */
+record StoreIdentity(
+    String deployment, List<String> moves, Set<String> inherited, Map<String, String> detached) {
+  static final String COLLECTION = GenericStore.MOVE_COLLECTION;
+  static final String KEY = "id";
+
+  static final Layout<StoreIdentity> LAYOUT =
+      fields -> {
+        fields.format("format", 1);
+        return new StoreIdentity(
+            fields.required("deployment", TEXT, StoreIdentity::deployment),
+            fields.required("moves", listOf(TEXT), StoreIdentity::moves),
+            fields.required("inherited", setOf(TEXT), StoreIdentity::inherited),
+            fields.required("detached", mapOf(TEXT), StoreIdentity::detached));
+      };
+  static final RecordCodec<StoreIdentity> CODEC = RecordCodec.json("deployment ID", LAYOUT);
+
+  /** Returns empty if no server has used the store as its metadata store. */
+  static Optional<StoreIdentity> read(CoordinationStore store, Deadline deadline) {
+    return store.keyValues().get(COLLECTION, KEY, deadline).map(row -> CODEC.decode(row.value()));
+  }
+
+  /**
+   * Returns the identity of a home's store. A store without one begins a new deployment.
+   *
+   * @param previous the store that this server has used before, whose instances a new one inherits
+   */
+  static StoreIdentity readOrCreate(
+      StorageEngine home,
+      CoordinationStore store,
+      Optional<StoreIdentity> previous,
+      Deadline deadline) {
+    Optional<StoreIdentity> existing = read(store, deadline);
+    if (existing.isPresent()) {
+      return existing.get();
+    }
+    String id = random();
+    Set<String> inherited = new HashSet<>(Set.of(home.join(id, deadline)));
+    inherited.remove(id);
+    previous.ifPresent(
+        before -> {
+          inherited.add(before.deployment);
+          inherited.addAll(before.inherited);
+        });
+    StoreIdentity created =
+        new StoreIdentity(
+            id, List.of(), inherited, previous.map(StoreIdentity::detached).orElse(Map.of()));
+    try {
+      store.keyValues().create(COLLECTION, KEY, CODEC.encode(created), deadline);
+      return created;
+    } catch (StaleRevisionException e) {
+      // Another server was first.
+      return read(store, deadline).orElseThrow(() -> e);
+    }
+  }
+
+  /** Changes the row, or throws {@link StaleRevisionException} if another server does so too. */
+  static StoreIdentity update(
+      CoordinationStore store, UnaryOperator<StoreIdentity> change, Deadline deadline) {
+    VersionedRow row =
+        store.keyValues().get(COLLECTION, KEY, deadline).orElseThrow(StoreIdentity::missing);
+    StoreIdentity next = change.apply(CODEC.decode(row.value()));
+    store.keyValues().update(COLLECTION, KEY, row.revision(), CODEC.encode(next), deadline);
+    return next;
+  }
+
+  static ServiceException missing() {
+    return new ServiceException(
+        ErrorType.SERVICE_UNAVAILABLE,
+        "The metadata store has lost its deployment ID. Restore it.");
+  }
+
+  /** Returns the nonce of the last move, or the deployment ID if the store has never moved. */
+  String position() {
+    return moves.isEmpty() ? deployment : moves.get(moves.size() - 1);
+  }
+
+  /** Returns whether this store is at a position, or has moved on from there. */
+  boolean hasReached(String position) {
+    return deployment.equals(position) || moves.contains(position);
+  }
+
+  /** Returns whether this is the given store, or was moved from it. */
+  boolean continues(StoreIdentity earlier) {
+    return deployment.equals(earlier.deployment) && hasReached(earlier.position());
+  }
+
+  /**
+   * Returns whether a database that has joined the given deployment belongs to this one.
+   *
+   * @param shared false for a database that only this server can open, so that the original of a
+   *     clone cannot be using it
+   */
+  boolean owns(String instance, String joined, boolean shared) {
+    return joined.equals(deployment)
+        || inherited.contains(joined)
+        || (shared ? joined.equals(detached.get(instance)) : detached.containsValue(joined));
+  }
+
+  StoreIdentity afterMove() {
+    return new StoreIdentity(
+        deployment,
+        Stream.concat(moves.stream(), Stream.of(random())).toList(),
+        inherited,
+        detached);
+  }
+
+  /** Returns the identity of a new deployment that keeps only the home's database. */
+  StoreIdentity afterDetaching(String home, String joined) {
+    return new StoreIdentity(random(), moves, Set.of(), Map.of(home, joined));
+  }
+
+  private static String random() {
+    return UUID.randomUUID().toString();
+  }
+}
