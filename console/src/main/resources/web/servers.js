@@ -1,4 +1,4 @@
-// The servers of the cluster, as each last reported itself.
+// The servers of the deployment, as each last reported itself.
 
 import * as format from './format.js';
 import { badge, caption, card, el, facts, notice, problem, withData } from './ui.js';

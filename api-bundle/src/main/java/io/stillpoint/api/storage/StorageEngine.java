@@ -42,12 +42,13 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface StorageEngine {
   /**
-   * Permanently binds the instance to a cluster of servers, unless it is already bound.
+   * Permanently binds the instance to a deployment, unless it is already bound. A deployment is the
+   * set of servers that share a metadata store.
    *
-   * @param cluster the caller's cluster ID
-   * @return the ID of the cluster that the instance is bound to
+   * @param deployment the caller's deployment ID
+   * @return the ID of the deployment that the instance is bound to
    */
-  String join(String cluster, Deadline deadline);
+  String join(String deployment, Deadline deadline);
 
   /**
    * Creates an empty LIVE table. A retry with the same ID returns the table's current record.

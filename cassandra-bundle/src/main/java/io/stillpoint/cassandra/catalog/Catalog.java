@@ -58,11 +58,12 @@ public final class Catalog {
   }
 
   /** Implements {@link StorageEngine#join}. */
-  public String join(String cluster, Deadline deadline) {
-    if (rows.get(RowName.CLUSTER, deadline) == null) {
-      rows.applyOnce(List.of(new Update(RowName.CLUSTER, null, Bytes.utf8(cluster))), deadline);
+  public String join(String deployment, Deadline deadline) {
+    if (rows.get(RowName.DEPLOYMENT, deadline) == null) {
+      rows.applyOnce(
+          List.of(new Update(RowName.DEPLOYMENT, null, Bytes.utf8(deployment))), deadline);
     }
-    return rows.get(RowName.CLUSTER, deadline).utf8();
+    return rows.get(RowName.DEPLOYMENT, deadline).utf8();
   }
 
   /** Implements {@link StorageEngine#create}. */

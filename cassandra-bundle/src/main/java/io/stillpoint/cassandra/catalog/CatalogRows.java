@@ -35,7 +35,7 @@ public final class CatalogRows {
 
   /** Identifies a row. */
   record RowName(String kind, String name) {
-    static final RowName CLUSTER = new RowName("instance", "cluster");
+    static final RowName DEPLOYMENT = new RowName("instance", "cluster");
     static final RowName POOL = new RowName("instance", "pool");
     static final RowName LANES = new RowName("instance", "lanes");
 

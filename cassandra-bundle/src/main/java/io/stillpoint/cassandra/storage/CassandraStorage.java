@@ -136,8 +136,8 @@ public final class CassandraStorage implements StorageEngine, AutoCloseable {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return catalog.join(cluster, deadline);
+  public String join(String deployment, Deadline deadline) {
+    return catalog.join(deployment, deadline);
   }
 
   @Override

@@ -14,13 +14,13 @@ import java.util.Optional;
  */
 public record KnownServers(List<Servers.Summary> servers, Optional<String> problem) {
   /** Reads the list. Blocks for some seconds if the metadata store does not answer. */
-  public static KnownServers read(Servers cluster) {
-    List<Servers.Summary> servers = new ArrayList<>(List.of(cluster.self()));
+  public static KnownServers read(Servers deployment) {
+    List<Servers.Summary> servers = new ArrayList<>(List.of(deployment.self()));
     try {
-      servers.addAll(cluster.others());
+      servers.addAll(deployment.others());
       return new KnownServers(servers, Optional.empty());
     } catch (AdminException e) {
-      servers.addAll(cluster.lastKnownOthers());
+      servers.addAll(deployment.lastKnownOthers());
       return new KnownServers(
           servers,
           Optional.of(

@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists the servers of the cluster. */
+/** Lists the servers of the deployment. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
 @CommandName("server:list")
 @Command(

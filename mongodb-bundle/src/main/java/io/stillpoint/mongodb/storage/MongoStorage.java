@@ -135,12 +135,12 @@ public final class MongoStorage implements StorageEngine, Diagnostics {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
+  public String join(String deployment, Deadline deadline) {
     return run(
         deadline,
         call ->
             database
-                .putIfAbsent("cluster", new BsonString(cluster), deadline)
+                .putIfAbsent("cluster", new BsonString(deployment), deadline)
                 .asString()
                 .getValue());
   }

@@ -17,7 +17,7 @@ import java.util.Set;
  * corresponding {@link io.stillpoint.api.storage.StorageEngine} methods. Thread-safe.
  */
 public interface Layout extends DropQueue {
-  String join(String cluster, Deadline deadline);
+  String join(String deployment, Deadline deadline);
 
   StoredTable create(NewTable table, Deadline deadline);
 

@@ -59,8 +59,8 @@ final class SeparateLayout implements Layout {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return catalog.write(session -> TableDdl.join(session, cluster), deadline);
+  public String join(String deployment, Deadline deadline) {
+    return catalog.write(session -> TableDdl.join(session, deployment), deadline);
   }
 
   @Override

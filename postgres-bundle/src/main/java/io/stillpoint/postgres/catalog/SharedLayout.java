@@ -24,8 +24,8 @@ final class SharedLayout implements Layout {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return database.write(session -> TableDdl.join(session, cluster), deadline);
+  public String join(String deployment, Deadline deadline) {
+    return database.write(session -> TableDdl.join(session, deployment), deadline);
   }
 
   @Override

@@ -184,9 +184,9 @@ final class TableDdl {
     return false;
   }
 
-  /** Records the cluster ID unless one is stored, and returns the stored ID. */
-  static String join(Session session, String cluster) throws SQLException {
-    session.update("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING", cluster);
+  /** Records the deployment ID unless one is stored, and returns the stored ID. */
+  static String join(Session session, String deployment) throws SQLException {
+    session.update("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING", deployment);
     String sql = "SELECT value FROM meta WHERE name = 'cluster'";
     return session.find(sql, row -> row.getString(1)).orElseThrow();
   }

@@ -72,7 +72,7 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   private final Duration controlPlaneDelay;
   private final DropPoller poller;
   private final Runnable onAbort;
-  private volatile @Nullable String joinedCluster;
+  private volatile @Nullable String joinedDeployment;
   private final ThreadPoolExecutor executor;
   private final Committer committer;
   private final BlockingCalls calls;
@@ -129,18 +129,18 @@ public final class PostgresStorage implements StorageEngine, AutoCloseable {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    String joined = current.get().layout().join(cluster, deadline);
-    joinedCluster = joined;
+  public String join(String deployment, Deadline deadline) {
+    String joined = current.get().layout().join(deployment, deadline);
+    joinedDeployment = joined;
     return joined;
   }
 
-  /** Binds reopened databases, which may have been recreated, to the cluster joined earlier. */
+  /** Binds reopened databases, which may have been recreated, to the deployment joined earlier. */
   public void rejoin(Databases databases, Deadline deadline) {
-    String cluster = joinedCluster;
-    if (cluster != null && !databases.layout().join(cluster, deadline).equals(cluster)) {
+    String deployment = joinedDeployment;
+    if (deployment != null && !databases.layout().join(deployment, deadline).equals(deployment)) {
       throw new InternalException(
-          "The database now belongs to another cluster. Restore the right backup.");
+          "The database now belongs to another deployment. Restore the right backup.");
     }
   }
 

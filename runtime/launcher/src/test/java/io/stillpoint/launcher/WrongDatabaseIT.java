@@ -69,7 +69,7 @@ class WrongDatabaseIT {
 
   private void choose(String remedy) throws Exception {
     stillpoint
-        .start("recover --yes --discard-writes --choose " + remedy, "--data", "d")
+        .start("exec", "recover --yes --discard-writes --choose " + remedy, "--data", "d")
         .awaitExit();
   }
 

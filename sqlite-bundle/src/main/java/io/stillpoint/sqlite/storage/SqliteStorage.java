@@ -115,12 +115,12 @@ public final class SqliteStorage implements StorageEngine, Diagnostics {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return database.write(connection -> join(connection, cluster), deadline);
+  public String join(String deployment, Deadline deadline) {
+    return database.write(connection -> join(connection, deployment), deadline);
   }
 
-  private static String join(Connection connection, String cluster) throws SQLException {
-    connection.update("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING", cluster);
+  private static String join(Connection connection, String deployment) throws SQLException {
+    connection.update("INSERT INTO meta VALUES ('cluster', ?) ON CONFLICT DO NOTHING", deployment);
     String sql = "SELECT value FROM meta WHERE name = 'cluster'";
     return connection.find(sql, row -> row.getString(1)).orElseThrow();
   }

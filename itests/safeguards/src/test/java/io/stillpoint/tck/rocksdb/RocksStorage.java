@@ -75,7 +75,7 @@ import org.rocksdb.WriteOptions;
  */
 final class RocksStorage implements StorageEngine, SnapshotEngine, BackendUnderTest.Instance {
   private static final int PERMITS = 4;
-  private static final Bytes CLUSTER = Bytes.utf8("c");
+  private static final Bytes DEPLOYMENT = Bytes.utf8("c");
   private static final Bytes TABLES = Bytes.utf8("t");
 
   static {
@@ -271,14 +271,14 @@ final class RocksStorage implements StorageEngine, SnapshotEngine, BackendUnderT
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
+  public String join(String deployment, Deadline deadline) {
     return locked(
         deadline,
         () -> {
-          if (db.get(CLUSTER.array()) == null) {
-            write(synced, write -> write.put(CLUSTER.array(), Bytes.utf8(cluster).array()));
+          if (db.get(DEPLOYMENT.array()) == null) {
+            write(synced, write -> write.put(DEPLOYMENT.array(), Bytes.utf8(deployment).array()));
           }
-          return Bytes.wrap(db.get(CLUSTER.array())).utf8();
+          return Bytes.wrap(db.get(DEPLOYMENT.array())).utf8();
         });
   }
 

@@ -108,8 +108,8 @@ final class Connection implements StorageEngine, SnapshotEngine {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return call(Access.READ, deadline, () -> database.join(cluster));
+  public String join(String deployment, Deadline deadline) {
+    return call(Access.READ, deadline, () -> database.join(deployment));
   }
 
   @Override

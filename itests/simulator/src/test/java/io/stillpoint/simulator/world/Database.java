@@ -44,7 +44,7 @@ public final class Database {
   private final Instance instance;
   private final String address;
   private final Map<TableId, Table> tables = new LinkedHashMap<>();
-  private String cluster;
+  private String deployment;
 
   /** A table's catalog record and its entries, by space. */
   record Table(StoredTable stored, Map<Integer, NavigableMap<EntryKey, Entry>> spaces) {
@@ -77,14 +77,14 @@ public final class Database {
 
   /** Replaces all contents with those of a dump, at one instant. */
   public void restore(Database dump) {
-    cluster = dump.cluster;
+    deployment = dump.deployment;
     tables.clear();
     dump.tables.forEach((id, table) -> tables.put(id, table.copy()));
   }
 
   String join(String joining) {
-    cluster = cluster == null ? joining : cluster;
-    return cluster;
+    deployment = deployment == null ? joining : deployment;
+    return deployment;
   }
 
   Optional<Table> find(String account, String name) {

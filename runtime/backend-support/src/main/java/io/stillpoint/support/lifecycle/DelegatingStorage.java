@@ -52,8 +52,8 @@ public final class DelegatingStorage implements StorageEngine {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return current.get().join(cluster, deadline);
+  public String join(String deployment, Deadline deadline) {
+    return current.get().join(deployment, deadline);
   }
 
   @Override

@@ -5,7 +5,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Marker service whose properties list the instances that accept requests. It has no methods, so
  * the launcher can read it without loading an engine class. An instance is listed only after the
- * engine has verified that it belongs to this cluster.
+ * engine has verified that it belongs to this deployment.
  */
 @ProviderType
 public interface ServingInstances {

@@ -33,7 +33,7 @@ public interface Swaps {
   List<SwapPlan> plan(String account, List<String> tables, String target, boolean allowVolatile);
 
   /**
-   * Starts one background swap of the tables. Any server in the cluster may run it.
+   * Starts one background swap of the tables. Any server in the deployment may run it.
    *
    * @throws AdminException if any table cannot be moved
    */

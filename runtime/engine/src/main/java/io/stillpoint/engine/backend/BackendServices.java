@@ -106,7 +106,7 @@ public final class BackendServices {
     remove(storage, InstanceServices::storage, genericStores::detach, StorageEngine::abort);
   }
 
-  /** Registers a coordination store. It skips admission, which reads the cluster ID from it. */
+  /** Registers a coordination store. It skips admission, which reads the deployment ID from it. */
   public void addCoordination(CoordinationStore store, Map<String, ?> properties) {
     add(
         store,

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an instance out of service unless the control plane has verified that its database belongs
- * to this cluster and is on the registered timeline. Thread safe.
+ * to this deployment and is on the registered timeline. Thread safe.
  */
 public final class InstanceAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceAdmission.class);

@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param properties the declared service properties
  * @param rejected whether the service has an incompatible contract version, a duplicate name, or
- *     belongs to another cluster
+ *     belongs to another deployment
  * @param admission the last verdict of {@link InstanceAdmission}
  * @param problem why the instance cannot be called; empty if it can
  */

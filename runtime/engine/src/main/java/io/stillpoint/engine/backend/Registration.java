@@ -165,7 +165,7 @@ final class Registration<S> {
 
   private String describeStatus() {
     return switch (properties.status()) {
-      case SERVING -> "is joining the cluster.";
+      case SERVING -> "is joining the deployment.";
       case CONNECTING -> "is connecting to its database.";
       case FAILED -> "has failed.";
     };

@@ -228,7 +228,7 @@ public final class InstanceVerifier {
 
   /**
    * Returns why a database cannot be an instance's, or empty if it can. If it can and belongs to no
-   * cluster, it joins this one.
+   * deployment, it joins this one.
    *
    * @param store the database's coordination store; may be null unless this is the home instance
    */

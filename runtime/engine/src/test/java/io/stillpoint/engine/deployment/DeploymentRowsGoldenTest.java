@@ -9,6 +9,7 @@ import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.admin.Usage;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,17 @@ class DeploymentRowsGoldenTest {
         "server-report.json",
         new ServerRegistry.Report("s1", day(1), instances, full),
         ServerRegistry.codec("s1"));
+  }
+
+  @Test
+  void knownDatabasesWithIdentityOfStore() {
+    StoreIdentity store =
+        new StoreIdentity("d2", List.of("m1"), Set.of("d1"), Map.of("main", "d0"));
+    assertSameBytes(
+        "known-databases.json",
+        new KnownDatabases.Facts("main", store, Map.of("main", "db"), Set.of("main")),
+        KnownDatabases.Facts.CODEC::decode,
+        KnownDatabases.Facts.CODEC::encode);
   }
 
   @Test

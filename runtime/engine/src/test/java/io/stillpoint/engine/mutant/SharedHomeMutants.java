@@ -68,6 +68,11 @@ final class SharedHomeMutants {
                 "commits a move although another server uses the store",
                 MOVE + "serverThatStartsAbortsMove",
                 "COORD-11/refused")
-            .edit("deployment/HomeLocator.java", "marker.delete(store, deadline);", ""));
+            .edit("deployment/HomeLocator.java", "marker.delete(store, deadline);", ""),
+        Mutant.ofEngine(
+                "returns to a target that was given up",
+                "io.stillpoint.engine.table.swap.DeploymentIdTest#resumesOnSourceAfterLossOfTargetAndIgnoresItsReturn",
+                "OPS-25/home")
+            .edit("deployment/HomeLocator.java", "StoreIdentity::afterMove", "same -> same"));
   }
 }

@@ -14,8 +14,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Copies live tables from another DynamoDB endpoint, and keeps the copies current until the
- * operator makes them writable. Any server of the cluster may do the work. Methods block, and throw
- * {@link AdminException} if they are rejected or fail. Implementations are thread-safe.
+ * operator makes them writable. Any server of the deployment may do the work. Methods block, and
+ * throw {@link AdminException} if they are rejected or fail. Implementations are thread-safe.
  */
 @ProviderType
 public interface Migrations {

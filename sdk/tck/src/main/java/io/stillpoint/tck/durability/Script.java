@@ -288,8 +288,8 @@ final class Script {
   }
 
   private static Map<String, String> withMetadata(
-      Map<String, String> facts, String cluster, @Nullable CoordinationStore store) {
-    facts.put("cluster", cluster);
+      Map<String, String> facts, String deployment, @Nullable CoordinationStore store) {
+    facts.put("cluster", deployment);
     if (store != null) {
       Deadline deadline = Model.deadline();
       facts.put("row", store.keyValues().get("tck", "row", deadline).toString());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Verifies creating, describing, altering and deleting tables, and binding an instance to a
- * cluster.
+ * deployment.
  */
 @Tag("DDB-1")
 public abstract class CatalogContract extends ContractTest {
@@ -225,13 +225,13 @@ public abstract class CatalogContract extends ContractTest {
   }
 
   @Test
-  void staysBoundToFirstCluster() throws Exception {
-    assertEquals("cluster-1", storage().join("cluster-1", defaultDeadline()));
-    assertEquals("cluster-1", storage().join("cluster-1", defaultDeadline()));
-    assertEquals("cluster-1", storage().join("cluster-2", defaultDeadline()));
+  void staysBoundToFirstDeployment() throws Exception {
+    assertEquals("deployment-1", storage().join("deployment-1", defaultDeadline()));
+    assertEquals("deployment-1", storage().join("deployment-1", defaultDeadline()));
+    assertEquals("deployment-1", storage().join("deployment-2", defaultDeadline()));
     if (isDurable()) {
       reopen();
-      assertEquals("cluster-1", storage().join("cluster-2", defaultDeadline()));
+      assertEquals("deployment-1", storage().join("deployment-2", defaultDeadline()));
     }
   }
 

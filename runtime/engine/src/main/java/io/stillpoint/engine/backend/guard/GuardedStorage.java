@@ -213,8 +213,8 @@ public final class GuardedStorage implements StorageEngine {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return mutate("join", deadline, () -> storage.join(cluster, deadline));
+  public String join(String deployment, Deadline deadline) {
+    return mutate("join", deadline, () -> storage.join(deployment, deadline));
   }
 
   @Override

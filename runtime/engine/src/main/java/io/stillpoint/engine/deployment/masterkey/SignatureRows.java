@@ -30,12 +30,12 @@ public record SignatureRows(Metadata metadata, DeploymentId deploymentId) {
   /** Returns a signature without a MAC, which replaces any that the record has. */
   public StoredSignature prepare(SensitiveRecord record) {
     long revision = find(record.key()).map(StoredSignature::revision).orElse(0L);
-    return new StoredSignature(cluster(), record.key(), record.digest(), "", revision);
+    return new StoredSignature(deployment(), record.key(), record.digest(), "", revision);
   }
 
   /** Writes a signature if its row still has the signature's revision. */
   public void put(StoredSignature row) {
-    Bytes value = codec(row.cluster(), row.key(), row.revision()).encode(row);
+    Bytes value = codec(row.deployment(), row.key(), row.revision()).encode(row);
     metadata.call(
         (store, deadline) ->
             row.revision() == 0
@@ -50,25 +50,25 @@ public record SignatureRows(Metadata metadata, DeploymentId deploymentId) {
   /** Turns a malformed row into a signature that no key has made. */
   private StoredSignature decode(VersionedRow row) {
     try {
-      return codec(cluster(), row.key(), row.revision()).decode(row.value());
+      return codec(deployment(), row.key(), row.revision()).decode(row.value());
     } catch (UnreadableRecordException e) {
-      return new StoredSignature(cluster(), row.key(), "", "", row.revision());
+      return new StoredSignature(deployment(), row.key(), "", "", row.revision());
     }
   }
 
-  public static RecordCodec<StoredSignature> codec(String cluster, String key, long revision) {
+  public static RecordCodec<StoredSignature> codec(String deployment, String key, long revision) {
     return RecordCodec.json(
         "signature",
         fields ->
             new StoredSignature(
-                cluster,
+                deployment,
                 key,
                 fields.required("digest", TEXT, StoredSignature::digest),
                 fields.required("mac", TEXT, StoredSignature::mac),
                 revision));
   }
 
-  private String cluster() {
+  private String deployment() {
     return deploymentId.get(Deadline.after(RecordSignatures.TIMEOUT));
   }
 }

@@ -6,18 +6,19 @@ import io.stillpoint.api.bytes.Bytes;
  * The signature of a sensitive record. It is kept apart from the record, so that a rotation can
  * renew it without knowing where or in which format the record is stored.
  *
- * @param cluster this server's own cluster ID, which is signed but not stored with the signature
+ * @param deployment this server's own deployment ID, which is signed but not stored with the
+ *     signature
  * @param key the record's key
  * @param digest the record's digest
  * @param revision the revision of the row, or 0 if not yet stored
  */
 public record StoredSignature(
-    String cluster, String key, String digest, String mac, long revision) {
+    String deployment, String key, String digest, String mac, long revision) {
   Bytes signedData() {
-    return Bytes.utf8(String.join("\n", cluster, key, digest));
+    return Bytes.utf8(String.join("\n", deployment, key, digest));
   }
 
   public StoredSignature withMac(String newMac) {
-    return new StoredSignature(cluster, key, digest, newMac, revision);
+    return new StoredSignature(deployment, key, digest, newMac, revision);
   }
 }

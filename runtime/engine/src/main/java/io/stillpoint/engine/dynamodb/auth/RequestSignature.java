@@ -55,7 +55,7 @@ record RequestSignature(
     }
   }
 
-  /** Any region is accepted, since keys belong to one cluster. */
+  /** Any region is accepted, since keys belong to one deployment. */
   void checkScope() {
     StringJoiner faults = new StringJoiner(" ");
     if (!scope.startsWith("/dynamodb/", scope.lastIndexOf('/') - "/dynamodb".length())) {

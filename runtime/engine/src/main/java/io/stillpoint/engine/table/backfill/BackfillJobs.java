@@ -28,7 +28,7 @@ import java.util.List;
 /**
  * Runs index backfills as jobs in the {@code index-build} queue.
  *
- * <p>Any server of the cluster can run a job. Each step processes a few pages and counts against
+ * <p>Any server of the deployment can run a job. Each step processes a few pages and counts against
  * the instance's bulkhead like a request, so many backfills can share a few threads. The table
  * definition is authoritative: a job ends if its index no longer needs a backfill. Thread-safe.
  */

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconciles tables and instances in the background. Operators know it as the engine's poller.
  *
- * <p>Each pass admits new instances that belong to the cluster, resumes unfinished table
+ * <p>Each pass admits new instances that belong to the deployment, resumes unfinished table
  * operations, and schedules pending status transitions and index backfills. A pass runs when an
  * instance changes, when work is due, and every {@link #FULL_PASS_INTERVAL}.
  *

@@ -131,8 +131,8 @@ final class FaultyStorage implements StorageEngine {
   }
 
   @Override
-  public String join(String cluster, Deadline deadline) {
-    return real.join(cluster, deadline);
+  public String join(String deployment, Deadline deadline) {
+    return real.join(deployment, deadline);
   }
 
   @Override

@@ -242,9 +242,9 @@ class TableAdminTest {
   }
 
   @Test
-  void rejectsInstanceOfAnotherCluster() {
+  void rejectsInstanceOfAnotherDeployment() {
     TestBackend foreign = TestBackend.inMemory();
-    foreign.storage().join("another-cluster", TestEngine.deadline());
+    foreign.storage().join("another-deployment", TestEngine.deadline());
     try (TestEngine engine = TestEngine.on(backend)) {
       engine.add("stray", foreign.storage(), foreign.coordination());
       await(
@@ -254,7 +254,7 @@ class TableAdminTest {
                   .anyMatch(
                       state ->
                           state.rejected()
-                              && state.problem().orElse("").contains("another-cluster")));
+                              && state.problem().orElse("").contains("another-deployment")));
     }
   }
 }

@@ -87,7 +87,7 @@ class DeploymentIdTest {
 
   private void assertHasTableWithHome(String home) {
     assertTrue(server.awaitServing().client.ok("ListTables", "{}").contains("Music"));
-    assertEquals(home, server.deployment.metadata.home());
+    assertEquals(home, server.deployment.metadata.home(), "[OPS-25/home]");
   }
 
   @Test

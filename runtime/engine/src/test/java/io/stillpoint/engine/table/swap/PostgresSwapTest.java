@@ -287,7 +287,7 @@ class PostgresSwapTest {
     assertNotEquals(
         "another",
         instances.get("shared").storage().join("another", defaultDeadline()),
-        "the new database has joined the cluster");
+        "the new database has joined the deployment");
     server.recover("Music", "use-left");
     server.swap("Music", "shared");
     server.awaitState("Music", "CUT_OVER");
