@@ -3,7 +3,7 @@
 import { Form, close } from './dialogs.js';
 import * as format from './format.js';
 import { post, resources, showDialog, upload } from './store.js';
-import { Component, bar, button, el, facts, h, notice } from './ui.js';
+import { Component, bar, button, el, facts, h } from './ui.js';
 
 /** Holds the `error` of the latest action from this page. */
 export const lastAction = {};
@@ -57,9 +57,7 @@ export function actionButton(action, name, label, instances) {
   const submit = (fields) => begin(action === 'clear' ? 'lift' : action, { name }, fields);
   const ask = () => showDialog(h(Form, { title: `${phrase} ${label}?`, action: verb, danger, submit },
     el('p', effect),
-    (danger || action === 'rollback') && confirmations(instances, danger),
-    action === 'uninstall' && instances.some((row) => row.home) &&
-      notice('bad', 'The server cannot start again without the backend of its home instance.')));
+    (danger || action === 'rollback') && confirmations(instances, action === 'stop')));
   return button(verb, ask, 'plain', { key: action, 'aria-label': `${phrase} ${label}` });
 }
 

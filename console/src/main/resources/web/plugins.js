@@ -21,21 +21,30 @@ const TRUST = {
   invalid: 'The trust policy is invalid, so no jar may be installed',
 };
 
+const OWNERS = {
+  DISTRIBUTION: 'Shipped with the server', DEPLOYMENT: 'Owned by the deployment', PIN: 'Pinned on this server',
+};
+
+const owner = (plugin) => OWNERS[plugin.owner] ?? `Owned by ${plugin.files.join(', ')}`;
+
 function pluginRow(plugin, status, instances) {
   const own = instances.map(({ summary }) => summary).filter(({ bundle }) => bundle.split(' ')[0] === plugin.bundle);
   const action = (name) => actionButton(name, plugin.bundle, plugin.backend, own);
   const update = () => showDialog(h(UploadJar, { expected: plugin }));
+  const changeable = plugin.files.length === 0;
   return el('.task.wide', { key: plugin.bundle + plugin.backend },
     el('div', el('strong', plugin.backend), ' ', plugin.version, el('.caption', plugin.bundle)),
     badge(plugin.state),
     el('div',
       own.length === 0 ? 'No instances' : own.map(({ instance }) => [chip(instance), ' ']),
-      el('.caption', signers(plugin))),
+      el('.caption', signers(plugin)),
+      el('.caption', owner(plugin))),
     el('.actions',
-      status.mayUpload && button('Update', update, 'plain', { 'aria-label': `Update ${plugin.backend}` }),
+      changeable && status.mayUpload &&
+        button('Update', update, 'plain', { 'aria-label': `Update ${plugin.backend}` }),
       action(plugin.state === 'ACTIVE' ? 'stop' : 'start'),
-      action('rollback'),
-      action('uninstall')));
+      changeable && action('rollback'),
+      changeable && !own.some((row) => row.home) && action('uninstall')));
 }
 
 function installed(status, instances) {
@@ -98,6 +107,7 @@ export const PluginsPage = () => withData(['plugins', 'backends'], (status, inst
   // Most failures appear as a change. The others were refused before they became one.
   const unlisted = lastAction.error && !status.activity.some((change) => change.message === lastAction.error);
   return el('.stack',
+    status.warnings.map((warning) => notice('warn', warning)),
     faults.length > 0 && card('Quarantine', 'Contract violations and rejected files', faults),
     installed(status, instances),
     rollouts(),

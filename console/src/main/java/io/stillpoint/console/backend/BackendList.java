@@ -1,5 +1,8 @@
 package io.stillpoint.console.backend;
 
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
+import static io.stillpoint.console.command.Services.require;
+
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ReadOnlyCommand;
 import io.stillpoint.console.command.ShellCommand;
@@ -7,12 +10,17 @@ import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.BackendSummary;
+import io.stillpoint.plugins.PluginSummary;
+import io.stillpoint.plugins.Plugins;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ServiceScope;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Lists all instances, followed by the reason for each one that is not serving. */
 @Component(service = ShellCommand.class, scope = ServiceScope.PROTOTYPE, enabled = false)
@@ -21,11 +29,32 @@ import picocli.CommandLine.Mixin;
 public final class BackendList extends ReadOnlyCommand {
   @Reference Instances instances;
 
+  @Reference volatile Optional<Plugins> pluginService;
+
+  @Option(names = "--plugins", description = "List the installed bundles and their owners instead.")
+  boolean plugins;
+
   @Mixin OutputFormat output;
 
   @Override
   protected String execute() {
-    return output.render(instances.list(), BackendList::format);
+    return plugins
+        ? output.render(
+            require(pluginService, PLUGIN_MANAGER).installed(), BackendList::formatPlugins)
+        : output.render(instances.list(), BackendList::format);
+  }
+
+  private static String formatPlugins(List<PluginSummary> installed) {
+    TextTable table = new TextTable("BACKEND", "BUNDLE", "VERSION", "OWNER", "FILE");
+    for (PluginSummary row : installed) {
+      table.row(
+          row.backend(),
+          row.bundle(),
+          row.version(),
+          row.owner().orElseThrow().name().toLowerCase(Locale.ROOT),
+          String.join(", ", row.files()));
+    }
+    return table.toString();
   }
 
   private static String format(List<BackendSummary> instances) {

@@ -24,11 +24,8 @@ public final class BackendUninstall extends PluginCommand {
   @Option(names = "--discard", description = "Proceed even if in-memory tables will be lost.")
   boolean discard;
 
-  @Option(names = "--yes", description = "Proceed even if the bundle provides the home instance.")
-  boolean allowHome;
-
   @Override
   PluginRollouts.Started start(PluginRollouts plugins) {
-    return plugins.uninstall(backend, discard, allowHome, local);
+    return plugins.uninstall(backend, discard, local);
   }
 }

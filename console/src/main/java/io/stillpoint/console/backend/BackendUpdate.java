@@ -28,7 +28,11 @@ import picocli.CommandLine.Parameters;
     header = "Updates a backend bundle on all servers, one at a time.",
     description =
         "New requests wait during the update, and none fails if those in flight finish within 5 seconds. Open snapshots are closed. If the new bundle does not work, the old one is restored.",
-    footer = {"  backend:update ./acme-1.1.jar", "  backend:update sqlite"})
+    footer = {
+      "  backend:update ./acme-1.1.jar",
+      "  backend:update sqlite",
+      "  backend:update acme --unpin"
+    })
 public final class BackendUpdate extends PluginCommand {
 
   @Reference volatile Optional<Plugins> pluginService;
@@ -48,6 +52,11 @@ public final class BackendUpdate extends PluginCommand {
       description = "Accept a higher schema version, which cannot be rolled back.")
   boolean upgradeSchema;
 
+  @Option(
+      names = "--unpin",
+      description = "End this server's pin, and return to the owner's version.")
+  boolean unpin;
+
   @Mixin JarOptions jar;
 
   @Override
@@ -61,13 +70,17 @@ public final class BackendUpdate extends PluginCommand {
       throw CommandException.usageError(
           "--sha256 checks a jar, so give its path instead of the backend's name.");
     }
-    return isJar
-        ? plugins.update(
-            jar.source(backendOrJar, invoker()), new Consent(discard, upgradeSchema), local)
-        : new PluginRollouts.Started(
-            require(pluginService, PLUGIN_MANAGER)
-                .updateInPlace(backendOrJar, discard, upgradeSchema),
-            Optional.empty());
+    if (unpin && (isJar || local)) {
+      throw CommandException.usageError("--unpin takes a backend's name, and excludes --local.");
+    }
+    Consent consent = new Consent(discard, upgradeSchema);
+    if (isJar) {
+      return plugins.update(jar.source(backendOrJar, invoker()), consent, local);
+    }
+    Plugins server = require(pluginService, PLUGIN_MANAGER);
+    return new PluginRollouts.Started(
+        unpin ? server.unpin(backendOrJar, consent) : server.reload(backendOrJar, consent),
+        Optional.empty());
   }
 
   @Override

@@ -22,7 +22,7 @@ abstract class PluginCommand extends ShellCommand {
 
   @Option(
       names = "--local",
-      description = "Change only this server, even without the metadata store.")
+      description = "Pin the change on this server alone, even without the metadata store.")
   boolean local;
 
   @Mixin RolloutOption rollout;

@@ -13,7 +13,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** Warns of a rejected file, which is harmless now but prevents the next server start. */
+/** Warns of pins, missing plugins, and rejected files, which may prevent the next server start. */
 @Component(property = "hc.name=plugins")
 public final class PluginsCheck implements HealthCheck {
   private final Plugins plugins;
@@ -29,6 +29,9 @@ public final class PluginsCheck implements HealthCheck {
     ResultLog log = new ResultLog();
     rejected.forEach(
         file -> log.add(new ResultLog.Entry(WARN, "deploy/" + file.name() + ": " + file.reason())));
-    return rejected.isEmpty() ? new Result(OK, "No rejected files in deploy/") : new Result(log);
+    plugins.warnings().forEach(warning -> log.add(new ResultLog.Entry(WARN, warning)));
+    return log.iterator().hasNext()
+        ? new Result(log)
+        : new Result(OK, "No pins, and no rejected files in deploy/");
   }
 }

@@ -46,6 +46,7 @@ public final class PluginApi {
       List<PluginActivity> activity,
       List<QuarantineSummary> quarantine,
       List<RejectedFile> rejectedFiles,
+      List<String> warnings,
       String trust,
       boolean mayUpload) {
     /** Applies the setting {@code pluginUpload}. */
@@ -55,6 +56,7 @@ public final class PluginApi {
           activity,
           quarantine,
           rejectedFiles,
+          warnings,
           trust,
           settings.pluginUpload().orElse(mayUpload));
     }
@@ -70,6 +72,7 @@ public final class PluginApi {
         plugins.activity(),
         require(quarantineService).list(),
         plugins.rejectedFiles(),
+        plugins.warnings(),
         plugins.trust().label(),
         mayUploadByDefault());
   }

@@ -38,6 +38,11 @@ public final class ServiceHandle {
     return lookUp(context, type, "(stillpoint.instance=" + instance + ")");
   }
 
+  /** Looks up one health check, whose result does not depend on the others. */
+  public static ServiceHandle healthCheck(BundleContext context, String name) {
+    return lookUp(context, "org.apache.felix.hc.api.HealthCheck", "(hc.name=" + name + ")");
+  }
+
   private static ServiceHandle lookUp(BundleContext context, String type, String filter) {
     try {
       ServiceReference<?>[] found = context.getAllServiceReferences(type, filter);

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * @param noAuth whether to serve unsigned requests on any address
  * @param dev whether this is a development server, which is also in memory and has instant tables
  * @param seed the folder of the tables to load at the start
+ * @param pin the jar of a backend to pin before the start
  * @param port the endpoint port; 0 selects a free one
  * @param startTimeout how long the server may take to become ready; empty for no limit
  * @param command the shell command for {@link Verb#EXEC}; otherwise empty
@@ -33,6 +34,7 @@ record Invocation(
     boolean noAuth,
     boolean dev,
     Optional<Path> seed,
+    Optional<Path> pin,
     OptionalInt port,
     Optional<String> host,
     Optional<String> corsOrigins,
@@ -86,6 +88,7 @@ record Invocation(
         false,
         false,
         false,
+        Optional.empty(),
         Optional.empty(),
         OptionalInt.empty(),
         Optional.empty(),

@@ -77,6 +77,12 @@ final class LauncherOptions {
   @Nullable Path seed;
 
   @Option(
+      names = "--pin",
+      paramLabel = "JAR",
+      description = "First pin this backend, if the server cannot start with its own.")
+  @Nullable Path pin;
+
+  @Option(
       names = "--instant-tables",
       description = "Create, update and delete tables before responding, like an emulator.")
   boolean instantTables;
@@ -162,6 +168,7 @@ final class LauncherOptions {
         options.noAuth,
         options.dev,
         Optional.ofNullable(options.seed),
+        Optional.ofNullable(options.pin),
         options.port == null ? OptionalInt.empty() : OptionalInt.of(options.port),
         Optional.ofNullable(options.host),
         Optional.ofNullable(options.cors),
@@ -228,6 +235,8 @@ final class LauncherOptions {
           "--dev keeps tables in memory, and never opens a data folder or its access keys. To keep tables, use --data with --instant-tables.");
     } else if (dev && SuppliedKey.isPresent()) {
       throw usage("--dev is refused, because the environment supplies an access key.");
+    } else if (!starting && pin != null) {
+      throw usage("--pin applies only to start.");
     } else if (seed != null && !Files.isDirectory(seed)) {
       throw usage("--seed takes a folder, and '" + seed + "' is none.");
     }

@@ -8,6 +8,7 @@ import io.stillpoint.launcher.framework.Distribution;
 import io.stillpoint.launcher.framework.NotReadyException;
 import io.stillpoint.launcher.framework.Readiness;
 import io.stillpoint.launcher.framework.ServerFramework;
+import io.stillpoint.launcher.framework.StartupPlugins;
 import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
@@ -66,6 +67,9 @@ final class Server {
     try {
       log.startAudit(DefaultFiles.settings(folder.etc()));
       String home = DefaultFiles.home(folder.etc());
+      if (invocation.pin().isPresent()) {
+        new StartupPlugins(Distribution.find(), folder).pin(invocation.pin().get());
+      }
       ServerFramework framework =
           ServerFramework.create(Distribution.find(), folder, frameworkProperties());
       onSignal = ShutdownHook.install(() -> shutDown(framework, folder, log));

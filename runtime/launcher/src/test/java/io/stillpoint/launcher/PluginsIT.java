@@ -2,6 +2,7 @@ package io.stillpoint.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.launcher.testing.Installation;
@@ -99,10 +100,10 @@ class PluginsIT {
             "Bundle-Version", "0.1.6", "Bundle-ClassPath", ".", "DynamicImport-Package", "none"));
     serve();
     String cause = ".* failed: java\\.lang\\.ClassNotFoundException: .* Embed the jar .*";
-    assertShows(
-        shell(1, "backend:uninstall sqlite --yes", "backend:install " + withoutLibraries), cause);
+    shell(0, "backend:stop sqlite --yes", "backend:update --local " + withoutLibraries);
+    shell(1, "backend:start sqlite");
     assertShows(shell(0, "instance:diag local"), cause);
-    assertShows(shell(0, "backend:update " + jar), "Updated .* Serving: local\\.");
+    assertShows(shell(0, "backend:update --local " + jar), "Updated .* Serving: local\\.");
   }
 
   @Test
@@ -139,14 +140,22 @@ class PluginsIT {
             && changed.err().get(0).contains("the jar was changed")
             && changed.err().get(0).contains("The server cannot start while the jar is in"),
         changed::transcript);
+  }
 
-    Files.delete(deployed);
-    for (String twin : List.of("a.jar", "b.jar")) {
-      Files.copy(jar, folder.resolve("d/deploy").resolve(twin));
-    }
-    StillpointProcess two = stillpoint.start("--data", "d", "--port", "0");
-    assertEquals(1, two.awaitExit(), two::transcript);
-    assertTrue(two.err().get(0).contains("b.jar and a.jar are both the bundle"), two::transcript);
+  @Test
+  @Tag("OPS-24")
+  void startsWithAPinIfTheHomesBackendHasTwoOwners() throws Exception {
+    Path deploy = Files.createDirectories(folder.resolve("d/deploy"));
+    Files.copy(jar, deploy.resolve("a.jar"));
+    Files.copy(jar, deploy.resolve("b.jar"));
+    StillpointProcess refused = stillpoint.start("--data", "d", "--port", "0");
+    assertNotEquals(0, refused.awaitExit(), refused::transcript);
+    assertTrue(
+        refused.transcript().matches("(?s).*deploy/a.jar and deploy/b.jar.*--pin JAR.*"),
+        refused::transcript);
+
+    stillpoint.serve("--data", "d", "--port", "0", "--pin", jar.toString());
+    assertShows(shell(0, "backend:list --plugins"), "sqlite .* 0.1.7 +pin .*");
   }
 
   /** Simulates upgrading the distribution while the server is running. */
@@ -164,7 +173,7 @@ class PluginsIT {
     assertTrue(
         broken.startsWith(SQLITE + " 0.1.6 was rejected. The new bundle failed to start")
             && broken.endsWith(
-                " is serving again. The next server start would still load " + shippedJar + "."),
+                " is serving again. The next server start would still load the new jar."),
         broken);
     for (String version : List.of("0.1.7", "0.1.8")) {
       ModifiedSqliteJar.write(shippedJar, version);

@@ -43,9 +43,20 @@ public record PluginChange(
     Objects.requireNonNull(note, "note");
   }
 
+  /** Describes a change that has suspended no request. */
+  public static PluginChange withoutPause(
+      String bundle, String backend, String before, String after) {
+    return new PluginChange(
+        bundle, backend, before, after, List.of(), List.of(), 0, 0, 0, Duration.ZERO, "");
+  }
+
   /** Returns a sentence that names the action, the bundle and its versions. */
   public String headline() {
-    if (after.isEmpty()) {
+    if (before.equals(after) && pause.isZero()) {
+      return after.isEmpty()
+          ? bundle + " is not installed."
+          : "%s remains at %s.".formatted(bundle, after);
+    } else if (after.isEmpty()) {
       return "Uninstalled %s %s.".formatted(bundle, before);
     }
     return before.isEmpty()

@@ -5,8 +5,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Changes plugins on all servers (OPS-19). A change is made on this server before its method
- * returns, and fails as in {@link Plugins}. With {@code local}, or while no other server can join,
- * that is all. Thread safe.
+ * returns, and fails as in {@link Plugins}. With {@code local}, the result is pinned on this server
+ * instead, which needs no metadata store. Thread safe.
  */
 @ProviderType
 public interface PluginRollouts {
@@ -23,6 +23,6 @@ public interface PluginRollouts {
 
   Started rollBack(String backend, boolean discard, boolean local);
 
-  /** Uninstalls a bundle. That of the home instance can only be uninstalled locally. */
-  Started uninstall(String backend, boolean discard, boolean allowHome, boolean local);
+  /** Uninstalls a bundle, unless it provides the home instance. */
+  Started uninstall(String backend, boolean discard, boolean local);
 }

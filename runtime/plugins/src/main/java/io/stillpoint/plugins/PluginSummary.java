@@ -9,6 +9,8 @@ import java.util.Optional;
  * @param bundle the symbolic name
  * @param schema the declared schema version, or 0
  * @param state empty for a jar
+ * @param owner empty for a jar
+ * @param files the jars in {@code deploy/} that contain an installed bundle
  * @param signers the certificates whose valid signatures cover every entry, trusted or not; empty
  *     while a change prevents their verification
  */
@@ -18,6 +20,8 @@ public record PluginSummary(
     String version,
     int schema,
     Optional<BundleState> state,
+    Optional<PluginOwner> owner,
+    List<String> files,
     Optional<List<Signer>> signers) {
   /** A certificate's distinguished name, and its SHA-256 in lowercase hexadecimal. */
   public record Signer(String subject, String sha256) {}

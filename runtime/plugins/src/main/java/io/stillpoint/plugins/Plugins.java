@@ -6,30 +6,16 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Changes backend bundles in this server alone (RT-2 to RT-4); see docs/operating/plugins.md. A
- * {@code backend} parameter is a backend name or a bundle symbolic name. A {@code jar} parameter is
- * an absolute path on the server's machine.
+ * Shows and controls the backend bundles of this server (RT-2 to RT-4). {@link PluginRollouts}
+ * installs them; see docs/operating/plugins.md. A {@code backend} parameter is a backend name or a
+ * bundle symbolic name. A {@code jar} parameter is an absolute path on the server's machine.
  *
- * <p>Thread safe. Changes run one at a time; a concurrent change fails after waiting 5 seconds.
+ * <p>Thread safe. Changes run one at a time; a concurrent change fails after waiting a minute.
  * Methods block until the change is complete or rolled back, so they must not be called from an
  * OSGi callback. Failures are reported as {@link AdminException}.
  */
 @ProviderType
 public interface Plugins {
-  /**
-   * Installs and starts a bundle, and persists it across restarts. No other bundle is restarted.
-   * Waits up to 10 seconds for its instances; the result lists those that are not serving.
-   */
-  PluginChange install(Path jar);
-
-  /**
-   * Drains and uninstalls a bundle, persistently. Its tables return a retryable 503 until it is
-   * reinstalled.
-   *
-   * @param discard whether in-memory instances may lose their tables
-   * @param allowHome whether the bundle may be the one that provides the home instance
-   */
-  PluginChange uninstall(String backend, boolean discard, boolean allowHome);
 
   /**
    * Drains and stops a bundle. Its tables return a retryable 503 until {@link #start} or a server
@@ -45,20 +31,12 @@ public interface Plugins {
   List<String> start(String backend);
 
   /**
-   * Replaces a bundle with a jar of the same symbolic name, and persists it across restarts.
-   * Requests are suspended meanwhile. Rolls back if the new version fails to serve.
-   *
-   * @param discard whether in-memory instances may lose their tables
+   * Updates a bundle from its file in the distribution or in {@code deploy/}, which has changed.
    */
-  PluginChange update(Path jar, boolean discard);
+  PluginChange reload(String backend, Consent consent);
 
-  /**
-   * Updates like {@link #update}, from the bundle's own jar after an operator has overwritten it.
-   */
-  PluginChange updateInPlace(String backend, boolean discard, boolean upgradeSchema);
-
-  /** Updates like {@link #update}, to the version that the last update has replaced. */
-  PluginChange rollBack(String backend, boolean discard);
+  /** Ends a pin, and returns to the version of the plugin's owner. */
+  PluginChange unpin(String backend, Consent consent);
 
   /** Runs the checks that precede an install or update, and describes the jar. Changes nothing. */
   PluginSummary inspect(Path jar);
@@ -71,6 +49,9 @@ public interface Plugins {
 
   /** Reads which jars the trust policy accepts now. */
   TrustMode trust();
+
+  /** Describes each pin, and each plugin that the server had to start without. */
+  List<String> warnings();
 
   /** Returns the rejected changes to {@code deploy/}, ordered by file name. */
   List<RejectedFile> rejectedFiles();

@@ -7,13 +7,10 @@ import java.util.Objects;
  *
  * @param name the file name
  * @param reason the explanation for the operator
- * @param running for a removed file, the symbolic name of the bundle that is still running;
- *     otherwise empty
  */
-public record RejectedFile(String name, String reason, String running) {
+public record RejectedFile(String name, String reason) {
   public RejectedFile {
     Objects.requireNonNull(name, "name");
     Objects.requireNonNull(reason, "reason");
-    Objects.requireNonNull(running, "running");
   }
 }

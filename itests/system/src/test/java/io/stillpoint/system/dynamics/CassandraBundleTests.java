@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.stillpoint.fixtures.cassandra.CassandraTestServer;
 import io.stillpoint.system.CassandraServers;
 import io.stillpoint.system.FelixServer;
-import io.stillpoint.system.ServiceHandle;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +36,11 @@ public abstract class CassandraBundleTests {
     Map<String, List<String>> config = CassandraServers.config(keyspace, "local");
     config.put("stillpoint.cfg", List.of("place.partitions=ring"));
     try (FelixServer server = FelixServer.start(data, "local", config)) {
-      ServiceHandle plugins = ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins");
+      PluginControl plugins = new PluginControl(server);
       server.awaitServing("ring");
-      plugins.call("uninstall", "cassandra", false, false);
+      plugins.uninstall("cassandra");
       try (TableWorkload load = TableWorkload.start(server, "rows", 1)) {
-        plugins.call("install", BundleJar.inDistribution(JAR));
+        plugins.install(BundleJar.inDistribution(JAR));
         server.awaitServing("ring");
         load.finishAndCheck();
       }
@@ -50,8 +49,7 @@ public abstract class CassandraBundleTests {
         for (int i = 1; i <= UPDATES; i++) {
           load.awaitAcknowledged();
           bundle.trackLoader();
-          plugins.call(
-              "update", BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i), false);
+          plugins.update(BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i));
           assertEquals("0.1." + i, bundle.version());
         }
         load.finishAndCheck();

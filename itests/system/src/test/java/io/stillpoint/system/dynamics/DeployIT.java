@@ -62,18 +62,16 @@ class DeployIT {
       Waits.until("the complete jar is running", () -> sqlite.version().equals("0.1.7"));
       Waits.until("the rejection is cleared", () -> rejectedFiles(server).isEmpty());
       table.awaitAcknowledged();
-      assertEquals(List.of(SQLITE + ".jar"), names(deploy));
+      assertEquals(List.of("sqlite-new.jar"), names(deploy));
       BundleJar.withHeaders(
-          deploy.resolve(SQLITE + ".jar"),
+          copied,
           Map.of("Bundle-Version", "0.1.8", "Bundle-Activator", "io.stillpoint.sqlite.Settings"));
       Waits.until("the jar that cannot start is rejected", () -> !rejectedFiles(server).isEmpty());
-      Files.delete(deploy.resolve(SQLITE + ".jar"));
-      Waits.until(
-          "the running jar is restored to deploy/",
-          () -> Files.exists(deploy.resolve(SQLITE + ".jar")));
+      Files.write(copied, jar);
+      Waits.until("the earlier jar is accepted", () -> rejectedFiles(server).isEmpty());
       assertEquals("0.1.7", sqlite.version());
       assertEquals(List.of(), rejectedFiles(server));
-      Files.delete(deploy.resolve(SQLITE + ".jar"));
+      Files.delete(copied);
       Waits.until("the shipped version is running again", () -> sqlite.version().equals(shipped));
       table.awaitAcknowledged();
       assertEquals(List.of(), names(deploy));

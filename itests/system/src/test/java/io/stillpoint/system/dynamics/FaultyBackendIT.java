@@ -81,14 +81,12 @@ class FaultyBackendIT {
     System.clearProperty(FaultyBackend.RELEASE);
   }
 
-  private static String rejection(Consumer<ServiceHandle> change) {
-    ServiceHandle plugins = ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins");
-    return assertThrows(RuntimeException.class, () -> change.accept(plugins)).getMessage();
+  private static String rejection(Consumer<PluginControl> change) {
+    return assertThrows(RuntimeException.class, () -> change.accept(plugins())).getMessage();
   }
 
-  private static ServiceHandle plugins(String method, Object... arguments) {
-    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
-        .callFor("io.stillpoint.plugins.PluginChange", method, arguments);
+  private static PluginControl plugins() {
+    return new PluginControl(server);
   }
 
   private static FaultyInstance faulty(String name) {
@@ -143,8 +141,7 @@ class FaultyBackendIT {
     ExecutorService clients = Executors.newFixedThreadPool(8);
     try (TableWorkload healthy = TableWorkload.start(server, "ours", 4)) {
       hanging.inject("hang");
-      Future<String> stopped =
-          clients.submit(() -> rejection(plugins -> plugins.call("stop", "blocking")));
+      Future<String> stopped = clients.submit(() -> rejection(plugins -> plugins.stop("blocking")));
       List<Future<Long>> calls = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
         calls.add(
@@ -174,7 +171,7 @@ class FaultyBackendIT {
       assertEquals(
           "com.example.blocking 1.0.0 could not be uninstalled: com.example.blocking is "
               + "still blocked in its start or stop.",
-          rejection(plugins -> plugins.call("uninstall", "blocking", false, false)));
+          rejection(plugins -> plugins.uninstall("blocking")));
       healthy.awaitAcknowledged();
       healthy.stop();
       healthy.assertNoErrors();
@@ -204,7 +201,7 @@ class FaultyBackendIT {
     CompletableFuture<Void> call = CompletableFuture.runAsync(changing::get);
     awaitThreadIn("io.stillpoint.system.faulty.Faults", "call");
     changing.inject("hang no further calls");
-    FutureTask<ServiceHandle> command = new FutureTask<>(() -> plugins("update", next, false));
+    FutureTask<ServiceHandle> command = new FutureTask<>(() -> plugins().update(next));
     Thread shell = new Thread(command, "shell");
     shell.start();
     awaitThreadIn("io.stillpoint.plugins.lifecycle.BundleLifecycle$SuspendedBundle", "drain");
@@ -308,12 +305,12 @@ class FaultyBackendIT {
         () -> old);
     faulty("parting").install(files, "throws in deactivation");
     Path better = FaultyJar.write(files.resolve("better.jar"), "parting", "");
-    assertEquals(List.of("parting"), plugins("update", better, false).call("serving"));
+    assertEquals(List.of("parting"), plugins().update(better).call("serving"));
     faulty("staying").install(files, "leaks a thread");
     assertEquals(
         "The old bundle has left the thread 'faulty-thread' running: its classes stay "
             + "in memory until the thread exits. The tables on staying return 503 until it is"
             + " reinstalled.",
-        plugins("uninstall", "staying", false, false).call("note"));
+        plugins().uninstall("staying").call("note"));
   }
 }

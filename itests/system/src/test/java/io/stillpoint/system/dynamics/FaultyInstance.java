@@ -28,16 +28,18 @@ public record FaultyInstance(FelixServer server, DynamoDbClient sdk, String name
 
   /** Installs the bundle and returns the server's description of the change. */
   ServiceHandle install(Path folder, String lifecycleFault) throws IOException {
-    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
-        .callFor(
-            "io.stillpoint.plugins.PluginChange",
-            "install",
-            FaultyJar.write(folder.resolve(name + ".jar"), name, lifecycleFault));
+    return new PluginControl(server)
+        .install(FaultyJar.write(folder.resolve(name + ".jar"), name, lifecycleFault));
   }
 
   /** Installs the bundle and creates a table with two items. */
   public FaultyInstance installWithTable(Path folder) throws IOException {
     assertEquals(List.of(name), install(folder, "").call("serving"));
+    return withTable();
+  }
+
+  /** Creates the table on the installed bundle. */
+  FaultyInstance withTable() {
     sdk.createTable(
         r ->
             r.tableName(name)

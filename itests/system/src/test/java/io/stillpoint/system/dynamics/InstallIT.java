@@ -1,7 +1,6 @@
 package io.stillpoint.system.dynamics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,8 +37,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("RT-4")
 class InstallIT {
   private static final String VENDOR = "com.example.tables";
-  private static final String CHANGE = "io.stillpoint.plugins.PluginChange";
-  private static final String DEPLOYED_JAR = "deploy/" + VENDOR + ".jar";
+
   private static final String IDLE_TABLE = "their-still";
   private static final int CONNECTIONS = 8;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -82,19 +80,18 @@ class InstallIT {
     server.close();
   }
 
-  private ServiceHandle callPlugins(String method, Object... arguments) {
-    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
-        .callFor(CHANGE, method, arguments);
+  private PluginControl plugins() {
+    return new PluginControl(server);
   }
 
-  private String rejectionOf(String method, Object... arguments) {
-    return assertThrows(RuntimeException.class, () -> callPlugins(method, arguments)).getMessage();
+  private static String rejectionOf(Runnable change) {
+    return assertThrows(RuntimeException.class, change::run).getMessage();
   }
 
   private void install() {
     Duration limit = installTimeLimit();
     long began = System.nanoTime();
-    ServiceHandle installed = callPlugins("install", jar);
+    ServiceHandle installed = plugins().install(jar);
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     assertEquals(List.of("second"), installed.call("serving"), () -> "" + installed.call("note"));
     assertTrue(
@@ -114,11 +111,13 @@ class InstallIT {
   @Tag("slow")
   void reinstallsBackendUnderLoad() throws Exception {
     install();
+    Path other =
+        BundleJar.withHeaders(jars.resolve("other.jar"), Map.of("Bundle-SymbolicName", VENDOR));
     assertEquals(
         "A bundle "
             + VENDOR
             + " is already installed; use backend:update to replace it. Nothing was changed.",
-        rejectionOf("install", jar));
+        rejectionOf(() -> plugins().install(other)));
     try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, 1)) {
       Workloads.preload(sdk, SdkTable.create(sdk, IDLE_TABLE, TIMEOUT), new History("fill"), ITEMS);
     }
@@ -160,12 +159,12 @@ class InstallIT {
     HeldSnapshots held =
         HeldSnapshots.open(
             server.context(), "second", IDLE_TABLE, Files.createDirectory(jars.resolve("x")));
-    assertTrue(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is saved in deploy/");
-    ServiceHandle change = callPlugins("uninstall", "vendor", false, false);
+
+    ServiceHandle change = plugins().uninstall("vendor");
     long from = System.nanoTime();
     assertEquals(0, change.call("callsAborted"), "calls that the drain did not wait for");
     assertEquals("The tables on second return 503 until it is reinstalled.", change.call("note"));
-    assertFalse(Files.exists(data.resolve(DEPLOYED_JAR)), "the jar is still in deploy/");
+
     vendorTable.awaitCompleted();
     assert503sNameInstance(vendorTable, from, System.nanoTime());
     try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), TIMEOUT, 1)) {
@@ -195,14 +194,10 @@ class InstallIT {
   @Test
   void rejectsUninstallOfHomeOrUnknownBackend() {
     assertEquals(
-        "'local' is the home instance, which holds the metadata store. Without its "
-            + "bundle, tables cannot be created, deleted or listed. The server also cannot "
-            + "start until you copy the bundle to deploy/ or, for a shipped bundle, delete "
-            + "deploy/io.stillpoint.sqlite.removed. Use --yes to proceed. Nothing was "
-            + "changed.",
-        rejectionOf("uninstall", "sqlite", false, false));
+        "'local' is the home instance, and the server cannot start without its backend. Run home:move first. Nothing was changed.",
+        rejectionOf(() -> plugins().uninstall("sqlite")));
     assertEquals(
         "No backend 'missing' is installed. Nothing was changed.",
-        rejectionOf("uninstall", "missing", false, false));
+        rejectionOf(() -> plugins().uninstall("missing")));
   }
 }

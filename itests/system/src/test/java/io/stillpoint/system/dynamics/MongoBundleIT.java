@@ -11,7 +11,6 @@ import io.stillpoint.fixtures.mongodb.MongoTestServer;
 import io.stillpoint.mongodb.MongoInstance;
 import io.stillpoint.system.FelixServer;
 import io.stillpoint.system.MongoServers;
-import io.stillpoint.system.ServiceHandle;
 import io.stillpoint.system.SharedServer;
 import io.stillpoint.system.kill.ServerProcess;
 import io.stillpoint.system.kill.Workloads;
@@ -55,11 +54,11 @@ class MongoBundleIT {
     ProcessResources resources = new ProcessResources();
     config.put("stillpoint.cfg", List.of("place.documents=mongo"));
     try (FelixServer server = FelixServer.start(data, "local", config)) {
-      ServiceHandle plugins = ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins");
+      PluginControl plugins = new PluginControl(server);
       server.awaitServing("mongo");
-      plugins.call("uninstall", "mongodb", false, false);
+      plugins.uninstall("mongodb");
       try (TableWorkload load = TableWorkload.start(server, "rows", 2)) {
-        plugins.call("install", BundleJar.inDistribution(JAR));
+        plugins.install(BundleJar.inDistribution(JAR));
         server.awaitServing("mongo");
         load.finishAndCheck();
       }
@@ -75,8 +74,7 @@ class MongoBundleIT {
         for (int i = 1; i <= UPDATES; i++) {
           load.awaitAcknowledged();
           bundle.trackLoader();
-          plugins.call(
-              "update", BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i), false);
+          plugins.update(BundleJar.withVersion(JAR, jars.resolve(i + ".jar"), "0.1." + i));
           assertEquals("0.1." + i, bundle.version());
         }
         load.finishAndCheck();

@@ -45,7 +45,7 @@ class UnusualJarIT {
     // After a restart, the server has no digest of the bundle, and no copy for a rollback.
     try (ServerProcess server = ServerProcess.start(data, List.of(), SMALL_HEAP)) {
       String same = server.shell("backend:update", first.toString());
-      assertTrue(same.contains("identical content"), same);
+      assertTrue(same.contains("ran it already"), same);
       server.command(
           "backend:update", BundleJar.withPadding(jars.resolve("b.jar"), "9.0.1", 300).toString());
       String bomb =

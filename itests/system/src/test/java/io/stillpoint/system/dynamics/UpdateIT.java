@@ -53,7 +53,6 @@ class UpdateIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final String SQLITE = "io.stillpoint.sqlite";
-  private static final String CHANGE = "io.stillpoint.plugins.PluginChange";
 
   @TempDir private Path data;
   @TempDir private Path jars;
@@ -81,8 +80,7 @@ class UpdateIT {
   }
 
   private ServiceHandle update(Path jar) {
-    return ServiceHandle.of(server.context(), "io.stillpoint.plugins.Plugins")
-        .callFor(CHANGE, "update", jar, false);
+    return new PluginControl(server).update(jar);
   }
 
   private String rejectionOf(Path jar) {

@@ -186,7 +186,9 @@ class ConsoleIT {
   @Tag("OPS-11")
   void updatesBundleUnderLoadAndShowsRejections(@TempDir Path jars) throws Exception {
     browser.open(admin.address());
-    visit("Plugins", "sqlite 0.1.0.* Active local Not signed.*Uploads are off");
+    visit(
+        "Plugins",
+        "sqlite 0.1.0.* Active local Not signed Shipped with the server.*Uploads are off");
     Files.write(data.resolve("etc/io.stillpoint.admin.cfg"), List.of("pluginUpload=true"));
     browser.click("Update sqlite");
     signIn(admin.newToken());
@@ -237,7 +239,8 @@ class ConsoleIT {
     signIn(admin.newToken());
     upload(FaultyJar.write(jars.resolve("extra.jar"), "extra", "blocks in deactivation"));
     browser.click("Install now");
-    browser.awaitText("com.example.extra Active extra .*Install extra.jar \\S+ Completed");
+    browser.awaitText(
+        "com.example.extra Active extra .*Apply com.example.extra 1.0.0 \\S+ Completed");
     for (String action : List.of("Stop", "Start", "Uninstall")) {
       browser.click(action + " extra");
       browser.awaitText(action + " extra\\?");
@@ -248,7 +251,8 @@ class ConsoleIT {
         browser.awaitText("Running Verify Drain requests Stop Install");
         System.setProperty(FaultyBackend.RELEASE, "true");
       }
-      browser.awaitText(action + " com.example.extra \\S+ Completed");
+      String title = action.equals("Uninstall") ? "Apply the removal of" : action;
+      browser.awaitText(title + " com.example.extra \\S+ Completed");
       browser.awaitText(action.equals("Start") ? "extra Active extra" : "^(?!.*extra Active)");
     }
     try (DynamoDbClient sdk = SdkClient.connect(server.endpoint(), Workloads.TIMEOUT, 1)) {

@@ -107,7 +107,7 @@ class GenericHomeIT {
           "stillpoint.cfg",
           List.of("home=" + home, "masterKey=file:" + first.resolve("keys/master.key")));
       try (ServerProcess b = ServerProcess.start(second, files)) {
-        assertTrue(Files.exists(second.resolve("deploy/com.acme.jar")), "it has caught up");
+        assertTrue(b.command("backend:list", "--plugins").contains("com.acme"), "it has caught up");
         createTable(b, "Shared");
         for (ServerProcess server : List.of(a, b)) {
           assertTables(server, List.of("After", "Before", "Shared"));
@@ -116,8 +116,7 @@ class GenericHomeIT {
             "both are listed", () -> a.command("server:list").contains(b.endpoint().toString()));
         a.command(
             "backend:update", BundleJar.acme(first.resolve("acme.jar"), "1.1.0", 1, "").toString());
-        assertEquals(
-            -1, Files.mismatch(first.resolve("acme.jar"), second.resolve("deploy/com.acme.jar")));
+        assertTrue(b.command("backend:list", "--plugins").matches("(?s).*com.acme +1.1.0.*"));
         b.stop();
       }
 

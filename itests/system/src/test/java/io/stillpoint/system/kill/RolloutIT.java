@@ -104,7 +104,10 @@ class RolloutIT {
       assertTrue(deployment.local(2, "backend:list").contains("postgres 9.0.0"));
       succeeds(deployment.local(1, "backend:rollback postgres"));
     }
-    assertFalse(Files.exists(deployment.data(2).resolve("deploy/io.stillpoint.postgres.jar")));
+    assertTrue(
+        deployment
+            .local(2, "backend:list --plugins")
+            .matches("(?s).*postgres +\\S+ +distribution.*"));
   }
 
   @ParameterizedTest
@@ -156,7 +159,8 @@ class RolloutIT {
     deployment.configure(
         2,
         "trust=pinned",
-        "trust.sha256=" + DurableFiles.sha256(deployment.data(2).resolve("deploy/com.acme.jar")));
+        "trust.sha256="
+            + DurableFiles.sha256(folder.resolve("acme-" + before.iterator().next() + ".jar")));
     try {
       fails(
           deployment.local(0, "backend:update " + deployment.release("1.4.0", 1, "")),
@@ -378,7 +382,7 @@ class RolloutIT {
         "job:list; health:check",
         output ->
             !output.matches(
-                "(?s).*(rollout [^\n]*(queued|applying|reverting)|server was changed|differ in).*"));
+                "(?s).*(rollout [^\n]*(queued|applying|reverting)|has withdrawn|differ in).*"));
   }
 
   private static void awaitHealthy() throws Exception {

@@ -20,9 +20,6 @@ public interface Deployment {
   record Declarations(
       long revision, Map<String, Declaration> current, Map<String, Declaration> previous) {}
 
-  /** Returns whether other servers can join. Does not block. */
-  boolean isShared();
-
   /**
    * Returns this server's copy, which may be seconds old, or older in an outage. Does not block.
    */

@@ -183,11 +183,6 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   @Override
-  public boolean isShared() {
-    return metadata.isShared();
-  }
-
-  @Override
   public Declarations lastKnown() {
     Revision known = store.known();
     return new Declarations(

@@ -2,7 +2,6 @@ package io.stillpoint.launcher.framework;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
-import io.stillpoint.plugins.jar.DeployFolder;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.SuppliedKey;
@@ -316,20 +315,16 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   }
 
   private String missingHomeAdvice() {
-    String deploy = context.getProperty("stillpoint.deploy");
-    List<Path> removalMarkers =
-        deploy == null ? List.of() : removalMarkers(new DeployFolder(Path.of(deploy)));
+    String plugins = context.getProperty(StartupPlugins.PROBLEMS);
     String configured =
         "It is named by home= in etc/stillpoint.cfg and configured by a file in etc/, such as"
             + " io.stillpoint.sqlite-"
             + home
             + ".cfg"
             + previousHome();
-    return removalMarkers.isEmpty()
+    return plugins == null
         ? configured
-        : configured
-            + ". If its bundle was uninstalled, delete the removal marker: "
-            + removalMarkers.stream().map(Path::toString).collect(Collectors.joining(", "));
+        : configured + ". " + plugins + " " + StartupPlugins.PIN_ADVICE;
   }
 
   /** Names the instance that holds the metadata store, if it is not the configured one. */
@@ -345,14 +340,6 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
     } catch (IOException e) {
       // The engine reports a damaged file once the home instance is defined.
       return "";
-    }
-  }
-
-  private static List<Path> removalMarkers(DeployFolder deploy) {
-    try {
-      return deploy.removed().stream().map(deploy::removalMarker).toList();
-    } catch (IOException e) {
-      return List.of();
     }
   }
 

@@ -6,9 +6,7 @@ import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.launcher.log.FrameworkLog;
 import io.stillpoint.launcher.log.OsgiLog;
 import io.stillpoint.plugins.jar.BundleFile;
-import io.stillpoint.plugins.jar.DeployFolder;
-import io.stillpoint.plugins.jar.DeployOverlay;
-import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.jar.StartupBundles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +66,12 @@ public final class ServerFramework {
     properties.putAll(folderProperties(folder));
     properties.put("stillpoint.bundles", distribution.folder().toString());
     properties.put("stillpoint.kit", distribution.folder().resolveSibling("lib/kit").toString());
-    List<BundleFile> bundles = bundlesToInstall(distribution, folder);
+    StartupBundles.Selection selection = new StartupPlugins(distribution, folder).select();
+    if (!selection.problems().isEmpty()) {
+      selection.problems().forEach(problem -> LOG.warn("{}", problem));
+      properties.put(StartupPlugins.PROBLEMS, String.join(" ", selection.problems()));
+    }
+    List<BundleFile> bundles = selection.bundles();
     try {
       properties.putAll(felixProperties(FrameworkCache.prepare(folder, bundles)));
     } catch (IOException e) {
@@ -81,23 +84,6 @@ public final class ServerFramework {
         distribution.bundles().stream().mapToInt(BundleFile::startLevel).max().orElseThrow();
     return new ServerFramework(
         new FrameworkFactory().newFramework(properties), startupSettings, bundles, highest);
-  }
-
-  private static List<BundleFile> bundlesToInstall(Distribution distribution, DataFolder folder)
-      throws LaunchException {
-    try {
-      return DeployOverlay.apply(
-          distribution.bundles(),
-          new DeployFolder(folder.deploy()),
-          folder.etc(),
-          folder.cache().resolve("plugins"));
-    } catch (RejectedJarException e) {
-      throw failed(
-          e.getMessage() + " The server cannot start while the jar is in " + folder.deploy() + ".");
-    } catch (IOException e) {
-      throw new LaunchException(
-          ExitStatus.STORAGE, folder.deploy() + " cannot be read: " + e.getMessage());
-    }
   }
 
   private static Map<String, String> folderProperties(DataFolder folder) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,12 +47,7 @@ class ReadinessTest {
   void start() throws Exception {
     framework =
         new FrameworkFactory()
-            .newFramework(
-                Map.of(
-                    Constants.FRAMEWORK_STORAGE,
-                    folder.resolve("cache").toString(),
-                    "stillpoint.deploy",
-                    folder.toString()));
+            .newFramework(Map.of(Constants.FRAMEWORK_STORAGE, folder.resolve("cache").toString()));
     framework.start();
   }
 
@@ -196,15 +190,6 @@ class ReadinessTest {
     registerEndpoint();
 
     assertTrue(notReady().getMessage().contains("no backend has registered"));
-  }
-
-  @Test
-  void namesRemovalMarkerOnTimeout() throws Exception {
-    Path mark = Files.createFile(folder.resolve("com.example.db.removed"));
-
-    assertTrue(
-        notReady().getMessage().endsWith("delete the removal marker: " + mark),
-        () -> notReady().getMessage());
   }
 
   @Test

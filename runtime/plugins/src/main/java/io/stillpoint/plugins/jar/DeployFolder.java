@@ -12,46 +12,22 @@ import java.util.stream.Stream;
 
 /**
  * The {@code deploy/} folder. Each jar in it adds a backend, or overrides the shipped bundle with
- * the same symbolic name. An empty file {@code <symbolic name>.removed} disables a shipped bundle.
- * Hidden and other files are ignored.
+ * the same symbolic name. The folder belongs to the operator: the server never changes a file in
+ * it. Hidden and other files are ignored.
  */
 public record DeployFolder(Path path) {
-  private static final String REMOVED = ".removed";
-
-  /** Returns the jars, sorted by file name. */
-  public List<Path> jars() throws IOException {
-    return files(".jar");
-  }
-
-  /** Returns the symbolic names of the disabled shipped bundles. */
-  public List<String> removed() throws IOException {
-    return files(REMOVED).stream()
-        .map(file -> file.getFileName().toString())
-        .map(name -> name.substring(0, name.length() - REMOVED.length()))
-        .toList();
-  }
-
   public boolean exists() {
     return Files.isDirectory(path);
   }
 
-  /** Returns the path at which the server stores the jar of a bundle. */
-  public Path jarOf(String symbolicName) {
-    return path.resolve(symbolicName + ".jar");
-  }
-
-  /** Returns the path of the file that disables a shipped bundle. */
-  public Path removalMarker(String symbolicName) {
-    return path.resolve(symbolicName + REMOVED);
-  }
-
-  private List<Path> files(String suffix) throws IOException {
+  /** Returns the jars, sorted by file name. */
+  public List<Path> jars() throws IOException {
     if (!exists()) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(path)) {
       return files
-          .filter(file -> file.getFileName().toString().endsWith(suffix))
+          .filter(file -> file.getFileName().toString().endsWith(".jar"))
           .filter(file -> !file.getFileName().toString().startsWith("."))
           .sorted()
           .toList();

@@ -12,9 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
-import java.util.Map;
 import java.util.jar.JarFile;
-import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -43,22 +41,6 @@ final class BundleContent {
         }
       }
       return files == files(bundle, "/").size();
-    }
-  }
-
-  /**
-   * Returns whether two jars have files of the same names and checksums, however they are packed.
-   */
-  static boolean haveSameEntries(Path one, Path other) throws IOException {
-    return checksums(one).equals(checksums(other));
-  }
-
-  private static Map<String, Long> checksums(Path jar) throws IOException {
-    try (JarFile file = new JarFile(jar.toFile(), false)) {
-      return file.stream()
-          .filter(entry -> !entry.isDirectory())
-          .collect(
-              Collectors.toMap(ZipEntry::getName, ZipEntry::getCrc, (first, second) -> second));
     }
   }
 

@@ -185,6 +185,16 @@ final class BundleLifecycle {
         .findFirst();
   }
 
+  /** Starts a bundle, without waiting for its instances. */
+  void start(Bundle bundle) {
+    journal.step(Step.START);
+    try {
+      framework.start(bundle);
+    } catch (BundleException e) {
+      throw FrameworkOperations.failure(bundle.getSymbolicName() + " failed to start", e);
+    }
+  }
+
   /** Drains and stops a bundle, then applies {@code afterStop}. */
   Result stop(Bundle bundle, Change afterStop) throws InterruptedException {
     try (SuspendedBundle suspended = new SuspendedBundle(bundle)) {

@@ -1,16 +1,20 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.PluginOwner;
+import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
-import io.stillpoint.support.config.DurableFiles;
+import io.stillpoint.plugins.jar.Source;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -18,159 +22,188 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
 /**
- * Relates declarations of plugins to this server's bundles. {@link DeploymentTarget} explains the
- * methods. Thread safe.
+ * Checks the deployment's declarations of plugins before a rollout, and applies them to this server
+ * as {@link DeploymentTarget} specifies. Thread safe.
  */
 public final class DeclaredPlugins {
-  private final PluginManager manager;
-  private final FrameworkOperations framework;
-  private final BundleInstaller installer;
-  private final JarStore jars;
-  private final Probation probation;
   private final Map<String, PluginChange> lastChanges = new ConcurrentHashMap<>();
-
-  /** The jars in {@code deploy/}, so that a health check need not read them. */
-  private final Map<Path, Digest> digests = new ConcurrentHashMap<>();
-
-  private record Digest(FileStamp stamp, String sha256) {}
+  private final ChangeRunner runner;
+  private final PluginSwitch plugins;
+  private final PluginStore store;
+  private final DeployedJars deployed;
+  private final JarCopies copies;
+  private final BundlePlanner planner;
 
   DeclaredPlugins(
-      PluginManager manager,
-      FrameworkOperations framework,
-      BundleInstaller installer,
-      JarStore jars,
-      Probation probation) {
-    this.manager = manager;
-    this.framework = framework;
-    this.installer = installer;
-    this.jars = jars;
-    this.probation = probation;
+      ChangeRunner runner,
+      PluginSwitch plugins,
+      PluginStore store,
+      DeployedJars deployed,
+      JarCopies copies,
+      BundlePlanner planner) {
+    this.runner = runner;
+    this.plugins = plugins;
+    this.store = store;
+    this.deployed = deployed;
+    this.copies = copies;
+    this.planner = planner;
   }
 
-  /**
-   * Checks a jar as an install or update would, and declares it. It may be the one that runs here.
-   *
-   * @param update empty for an install
-   */
-  public Plugin declare(Path file, Optional<Consent> update) {
-    return manager.runWithoutChange(
+  /** Checks that this server could install a jar, and returns its declaration. */
+  public Plugin checkInstall(Path file) {
+    return runner.call(
         "Check " + file.getFileName(),
         () -> {
-          PluginJar jar = jars.copyTrusted(file);
-          try {
-            installer.checkRequirements(jar);
-            Bundle bundle =
-                update.isPresent()
-                    ? installer.requireInstalled(jar)
-                    : framework.find(jar.symbolicName());
-            if (bundle != null && !jars.isInstalled(bundle, jar)) {
-              installer.requireConsent(
-                  bundle, jar, update.orElseThrow(() -> BundleInstaller.alreadyInstalled(jar)));
-            }
-            return declarationOf(jar);
-          } finally {
-            jars.delete(jar.file());
-          }
+          PluginJar jar = copies.copyTrusted(file);
+          requireNoFile(jar.symbolicName());
+          planner.requireNoOtherVersion(jar);
+          planner.requireRunnable(jar);
+          return declarationOf(jar);
         });
   }
 
-  public Plugin capture(String symbolicName, Consumer<Path> copier) {
-    return manager.runWithoutChange(
-        "Check " + symbolicName,
+  /** Checks that this server could update to a jar, and returns its declaration. */
+  public Plugin checkUpdate(Path file, Consent consent) {
+    return runner.call(
+        "Check " + file.getFileName(),
         () -> {
-          Bundle bundle = framework.find(symbolicName);
-          if (bundle == null) {
-            return Plugin.absent(symbolicName);
-          }
-          Path source = jars.sourceOf(bundle);
-          boolean runsSource = Files.exists(source) && BundleContent.matches(bundle, source);
-          if (runsSource && jars.isShipped(source)) {
-            return Plugin.shipped(symbolicName);
-          }
-          // A jar that is rebuilt from the framework has another digest than the trust policy
-          // knows.
-          PluginJar jar =
-              runsSource ? PluginJar.read(source, source.toString()) : jars.installedJar(bundle);
-          copier.accept(jar.file());
+          PluginJar jar = copies.copyTrusted(file);
+          requireNoFile(jar.symbolicName());
+          planner.requireDurableHome(planner.requireInstalled(jar));
+          planner.planToRun(jar, consent);
           return declarationOf(jar);
         });
+  }
+
+  /** Checks that this server could uninstall a bundle, and returns that declaration. */
+  public Plugin checkUninstall(String bundle, Consent consent) {
+    return runner.call(
+        "Check " + bundle,
+        () -> {
+          requireNoFile(bundle);
+          planner.planToRemove(bundle, consent);
+          return Plugin.absent(bundle);
+        });
+  }
+
+  /** Returns the declaration that a bundle's last update has replaced. */
+  public Plugin checkRollback(String bundle, Map<String, Declaration> previous) {
+    return runner.call(
+        "Check " + bundle,
+        () -> {
+          requireNoFile(bundle);
+          if (previous.get(Plugin.keyOf(bundle)) instanceof Plugin plugin && !plugin.isAbsent()) {
+            return plugin;
+          }
+          throw new RejectedJarException(
+              "The deployment has no previous version of " + bundle + ".");
+        });
+  }
+
+  /** Never returns the jar of a pin or a file, which is not the deployment's to share. */
+  public Plugin capture(String bundle, Consumer<Path> copier) {
+    return runner.call(
+        "Check " + bundle,
+        () -> {
+          Source declared = store.stateOf(bundle).declared();
+          Optional<PluginJar> jar = plugins.read(bundle, declared);
+          if (jar.isEmpty()) {
+            return Plugin.absent(bundle);
+          } else if (declared instanceof Source.Shipped) {
+            return Plugin.shipped(bundle);
+          }
+          copier.accept(jar.get().file());
+          return declarationOf(jar.get());
+        });
+  }
+
+  public void apply(Plugin plugin, Terms terms, @Nullable Path file) {
+    lastChanges.remove(plugin.bundle());
+    lastChanges.put(
+        plugin.bundle(),
+        runner.change("Apply " + plugin.title(), () -> change(plugin, terms, file)));
+  }
+
+  private PluginChange change(Plugin plugin, Terms terms, @Nullable Path file)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    String bundle = plugin.bundle();
+    if (terms.occasion() != Occasion.CATCH_UP) {
+      requireNoFile(bundle);
+    }
+    PluginState next = store.stateOf(bundle).withDeclared(sourceOf(plugin, file));
+    Claims claims = deployed.claims(next).withoutCopiesOfDeclared();
+    if (claims.owner() == PluginOwner.FILE) {
+      return plugins.saveOnly(next);
+    } else if (claims.owner() == PluginOwner.PIN) {
+      requireNoUpgradeBehindPin(next, terms);
+      return plugins.saveOnly(next).withNote(LocalPins.describe(bundle));
+    }
+    PluginSwitch.Plan plan =
+        plugins.plan(claims, new Consent(terms.discard(), terms.schemaUpgrade()));
+    // If a return were on probation too, a database that hangs would make the servers alternate.
+    return terms.occasion() == Occasion.CHANGE
+        ? plugins.applyOnProbation(plan)
+        : plugins.apply(plan);
+  }
+
+  /** A schema upgrade cannot be reverted, so a server must not pass one on that it has not run. */
+  private static void requireNoUpgradeBehindPin(PluginState next, Terms terms)
+      throws RejectedJarException {
+    if (terms.occasion() == Occasion.CHANGE
+        && terms.schemaUpgrade()
+        && !next.pinned().equals(Optional.of(next.declared()))) {
+      throw new RejectedJarException(
+          "A schema upgrade would lock out the pinned version. "
+              + LocalPins.describe(next.bundle()));
+    }
+  }
+
+  private Source sourceOf(Plugin plugin, @Nullable Path file)
+      throws RejectedJarException, IOException {
+    return switch (plugin.origin()) {
+      case JAR -> store.add(copies.copyTrusted(Objects.requireNonNull(file)));
+      case NONE -> Source.ABSENT;
+      case SHIPPED -> {
+        if (plugins.read(plugin.bundle(), Source.SHIPPED).isEmpty()) {
+          throw new RejectedJarException(
+              "This server's distribution has no " + plugin.bundle() + ".");
+        }
+        yield Source.SHIPPED;
+      }
+    };
+  }
+
+  /** Returns what the last {@link #apply} for a bundle has done. */
+  public Optional<PluginChange> lastChange(String bundle) {
+    return Optional.ofNullable(lastChanges.get(bundle));
+  }
+
+  public Optional<String> withdrawal(Plugin plugin) {
+    return store
+        .stateOf(plugin.bundle())
+        .withdrawal()
+        .filter(failed -> failed.sha256().equals(plugin.sha256()))
+        .map(PluginState.Withdrawal::reason);
+  }
+
+  /** Leaves pins and files to their own health check. */
+  public Optional<String> conflict(Plugin plugin) {
+    return withdrawal(plugin)
+        .map(
+            reason ->
+                "This server has withdrawn %s, which the deployment still declares: %s"
+                    .formatted(plugin.title(), reason));
+  }
+
+  private void requireNoFile(String bundle) throws RejectedJarException {
+    deployed.claims(store.stateOf(bundle)).requireNoFile();
   }
 
   private static Plugin declarationOf(PluginJar jar) {
     return new Plugin(
         jar.symbolicName(), Plugin.Origin.JAR, jar.version().toString(), jar.sha256());
-  }
-
-  public void apply(Plugin plugin, Terms terms, @Nullable Path file) {
-    lastChanges.remove(plugin.bundle());
-    manager
-        .runPossibleChange(
-            "Apply " + plugin.title(),
-            () -> {
-              probation.forgetFailure(plugin.sha256());
-              Optional<PluginChange> change = change(plugin, terms, file);
-              if (terms.occasion() != Occasion.CHANGE) {
-                // Otherwise a database that hangs would make the servers alternate between two
-                // versions.
-                probation.end(plugin.bundle());
-              }
-              return change;
-            })
-        .ifPresent(change -> lastChanges.put(plugin.bundle(), change));
-  }
-
-  private Optional<PluginChange> change(Plugin plugin, Terms terms, @Nullable Path file)
-      throws RejectedJarException, BundleException, InterruptedException, IOException {
-    Bundle bundle = framework.find(plugin.bundle());
-    return switch (plugin.origin()) {
-      case JAR ->
-          Optional.of(
-              installer.use(
-                  jars.copyTrusted(Objects.requireNonNull(file)),
-                  new Consent(terms.discard(), terms.schemaUpgrade())));
-      case SHIPPED -> Optional.of(installer.useShipped(plugin.bundle(), terms.discard()));
-      case NONE ->
-          bundle == null
-              ? Optional.empty()
-              : Optional.of(installer.uninstall(bundle, terms.discard(), false));
-    };
-  }
-
-  /** Returns what the last {@link #apply} for a bundle has done. */
-  public Optional<PluginChange> lastChange(String symbolicName) {
-    return Optional.ofNullable(lastChanges.get(symbolicName));
-  }
-
-  public Optional<String> withdrawal(Plugin plugin) {
-    return probation.failure(plugin.sha256());
-  }
-
-  public Optional<String> conflict(Plugin plugin) throws IOException {
-    boolean installed = framework.find(plugin.bundle()) != null;
-    return installed != plugin.isAbsent() && deployedDigest(plugin.bundle()).equals(plugin.sha256())
-        ? Optional.empty()
-        : Optional.of(
-            "The deployment declares "
-                + plugin.title()
-                + ", but deploy/ on this server was changed. To give all servers one version, run backend:update, backend:install or backend:uninstall.");
-  }
-
-  /** Returns the digest of a bundle's jar in {@code deploy/}, or an empty string if it has none. */
-  private String deployedDigest(String symbolicName) throws IOException {
-    Path file = jars.folders().deploy().jarOf(symbolicName);
-    FileStamp stamp = FileStamp.of(file).orElse(null);
-    if (stamp == null) {
-      return "";
-    }
-    Digest known = digests.get(file);
-    if (known == null || !known.stamp().equals(stamp)) {
-      known = new Digest(stamp, DurableFiles.sha256(file));
-      digests.put(file, known);
-    }
-    return known.sha256();
   }
 }

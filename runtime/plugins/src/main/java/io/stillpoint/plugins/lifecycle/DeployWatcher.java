@@ -1,27 +1,27 @@
 package io.stillpoint.plugins.lifecycle;
 
+import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.plugins.RejectedFile;
-import io.stillpoint.plugins.jar.DeployFolder;
-import io.stillpoint.plugins.jar.PluginJar;
-import io.stillpoint.support.concurrent.Lookups;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.lifecycle.DeployedJars.Jar;
+import io.stillpoint.support.concurrent.Failures;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects jars that are added to, changed in or removed from {@code deploy/}. A jar is processed
- * once it is readable and unchanged between two polls. A partial copy is unreadable, because the
- * ZIP directory is written last. Each version of a file is processed only once.
+ * Detects that the jars of a plugin in {@code deploy/} have changed, and remembers what was
+ * rejected. It acts once the jars are readable and unchanged between two polls. A partial copy is
+ * unreadable, because the ZIP directory is written last.
  */
 final class DeployWatcher {
   private static final Logger LOG = LoggerFactory.getLogger(DeployWatcher.class);
@@ -29,150 +29,99 @@ final class DeployWatcher {
   /** How many polls an unreadable file must stay unchanged before it is rejected. */
   private static final int INCOMPLETE_JAR_POLLS = 15;
 
-  private final DeployFolder folder;
+  private final Map<Subject, Watch> watches = new LinkedHashMap<>();
+  private final Map<Subject, RejectedFile> rejected = new ConcurrentHashMap<>();
+  private final DeployedJars deployed;
+  private final PluginStore store;
   private final Deployer deployer;
 
-  private final Map<Path, Observation> observed = new HashMap<>();
-
-  private final Map<Path, Processed> processed = new HashMap<>();
-
-  private final Map<Path, RejectedFile> rejected = new ConcurrentSkipListMap<>();
-
-  DeployWatcher(DeployFolder folder, Deployer deployer) {
-    this.folder = folder;
+  DeployWatcher(DeployedJars deployed, PluginStore store, Deployer deployer) {
+    this.deployed = deployed;
+    this.store = store;
     this.deployer = deployer;
   }
 
-  private record Observation(FileStamp stamp, int stablePolls) {}
-
-  /**
-   * The last processed version of a file.
-   *
-   * @param stamp null if the content at this path has not been processed yet
-   * @param symbolicName the bundle associated with the path
-   * @param deployed whether that bundle was installed from this path, even if a rejected jar has
-   *     overwritten the file since
-   */
-  private record Processed(@Nullable FileStamp stamp, String symbolicName, boolean deployed) {}
-
-  /** Applies the detected changes. Each event method returns why it has failed, if it has. */
+  /** Applies the detected changes. */
+  @FunctionalInterface
   interface Deployer {
-    /** Handles a new or modified jar. */
-    Optional<String> onAdded(Path jar);
-
-    /** Handles the removal of a deployed jar. */
-    Optional<String> onRemoved(String symbolicName);
-
     /**
-     * Handles the removal of a rejected jar that had overwritten a deployed one, by restoring the
-     * latter.
+     * Follows a change, or throws {@link AdminException}.
+     *
+     * @param bundle the symbolic name; empty for a file that is no bundle
+     * @param files all that now contain the bundle
      */
-    Optional<String> onRejectedRemoved(String symbolicName);
+    void follow(Optional<String> bundle, List<Path> files);
+  }
 
-    boolean isInstalled(String symbolicName);
+  /** A bundle, or else a file that is none. */
+  private record Subject(Optional<String> bundle, Optional<Path> file) {
+    static Subject of(Jar jar) {
+      return new Subject(
+          jar.bundle(), jar.bundle().isPresent() ? Optional.empty() : Optional.of(jar.file()));
+    }
+  }
+
+  /** All that the outcome depends on. A command that changes the state may end a rejection. */
+  private record Inputs(List<Jar> jars, Optional<PluginState> state) {}
+
+  private static final class Watch {
+    List<Jar> jars = List.of();
+    String lastFile = "";
+    int stablePolls;
+    @Nullable Inputs processed;
+
+    /** Notes the result of a poll, and returns whether all copying has ended. */
+    boolean settles(List<Jar> now) {
+      stablePolls = now.equals(jars) ? Math.min(stablePolls + 1, INCOMPLETE_JAR_POLLS) : 0;
+      now.stream()
+          .filter(jar -> !jars.contains(jar) || now.size() == 1)
+          .forEach(jar -> lastFile = jar.file().getFileName().toString());
+      jars = now;
+      return stablePolls >= (now.stream().allMatch(Jar::readable) ? 1 : INCOMPLETE_JAR_POLLS);
+    }
   }
 
   /** Scans the folder once. The caller must exclude concurrent polls and bundle changes. */
-  void poll() throws IOException {
-    if (!folder.exists()) {
-      // The folder may be moved or unmounted temporarily; do not uninstall its bundles.
-      return;
-    }
-    Set<Path> present = new HashSet<>();
-    for (Path file : folder.jars()) {
-      FileStamp stamp = FileStamp.of(file).orElse(null);
-      if (stamp != null) {
-        present.add(file);
-        poll(file, stamp);
+  void poll() {
+    Map<Subject, List<Jar>> present =
+        deployed.scan().stream().collect(Collectors.groupingBy(Subject::of));
+    present.keySet().forEach(subject -> watches.putIfAbsent(subject, new Watch()));
+    new LinkedHashMap<>(watches)
+        .forEach(
+            (subject, watch) -> {
+              if (watch.settles(present.getOrDefault(subject, List.of()))
+                  && !inputs(subject, watch).equals(watch.processed)) {
+                process(subject, watch);
+              }
+            });
+  }
+
+  private void process(Subject subject, Watch watch) {
+    try {
+      deployer.follow(subject.bundle(), watch.jars.stream().map(Jar::file).toList());
+      rejected.remove(subject);
+      if (watch.jars.isEmpty()) {
+        watches.remove(subject);
       }
-    }
-    observed.keySet().retainAll(present);
-    for (Path file : List.copyOf(processed.keySet())) {
-      if (!present.contains(file) && !Files.exists(file)) {
-        Processed removed = Lookups.require(processed, file);
-        processed.remove(file);
-        onRemoved(file, removed, present);
-      }
+    } catch (AdminException e) {
+      LOG.warn("deploy/{}: {}", watch.lastFile, e.getMessage());
+      rejected.put(subject, new RejectedFile(watch.lastFile, Failures.message(e)));
+    } finally {
+      watch.processed = inputs(subject, watch);
     }
   }
 
-  private void onRemoved(Path file, Processed last, Set<Path> present) {
-    boolean wasRejected = rejected.remove(file) != null;
-    String name = last.symbolicName();
-    if (!last.deployed() || followRename(name, present)) {
-      return;
-    }
-    Optional<String> problem =
-        wasRejected ? deployer.onRejectedRemoved(name) : deployer.onRemoved(name);
-    if (wasRejected && problem.isEmpty()) {
-      processed.put(folder.jarOf(name), new Processed(null, name, true));
-    }
-    recordOutcome(file, problem, name);
+  private Inputs inputs(Subject subject, Watch watch) {
+    return new Inputs(watch.jars, subject.bundle().map(store::stateOf));
   }
 
-  private void poll(Path file, FileStamp stamp) {
-    Processed before = processed.get(file);
-    if (before != null && stamp.equals(before.stamp())) {
-      return;
-    }
-    Observation last = observed.get(file);
-    int stablePolls = last != null && last.stamp().equals(stamp) ? last.stablePolls() + 1 : 0;
-    observed.put(file, new Observation(stamp, stablePolls));
-    String name = PluginJar.symbolicName(file);
-    if (stablePolls == 0 || (name.isEmpty() && stablePolls < INCOMPLETE_JAR_POLLS)) {
-      return;
-    }
-    processed.put(
-        file,
-        before != null && before.deployed()
-            ? new Processed(stamp, before.symbolicName(), true)
-            : new Processed(stamp, name, false));
-    Optional<String> problem = deployer.onAdded(file);
-    if (problem.isEmpty()) {
-      processed.put(file, new Processed(stamp, name, true));
-      if (!Files.exists(file)) {
-        // The deployer renamed the jar after its bundle, so track the new path.
-        processed.remove(file);
-        processed.put(folder.jarOf(name), new Processed(null, name, true));
-      }
-    }
-    recordOutcome(file, problem, "");
+  /** Forgets a rejection, because a command has applied the files. Any thread may call this. */
+  void accept(String bundle) {
+    rejected.remove(new Subject(Optional.of(bundle), Optional.empty()));
   }
 
-  /**
-   * Looks for the bundle under another file name, and returns whether it was found. That file
-   * counts as deployed immediately, so that its removal is noticed even before it is processed.
-   */
-  private boolean followRename(String name, Set<Path> present) {
-    for (Path file : present) {
-      if (PluginJar.symbolicName(file).equals(name)) {
-        Processed previous = processed.get(file);
-        processed.put(file, new Processed(previous == null ? null : previous.stamp(), name, true));
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Records or clears the rejection of a file.
-   *
-   * @param running see {@link RejectedFile#running}
-   */
-  private void recordOutcome(Path file, Optional<String> problem, String running) {
-    if (problem.isEmpty()) {
-      rejected.remove(file);
-    } else {
-      LOG.warn("{}: {}", file, problem.get());
-      rejected.put(file, new RejectedFile(file.getFileName().toString(), problem.get(), running));
-    }
-  }
-
-  /** Returns the rejections that still apply. May be called from any thread. */
+  /** Returns the rejections that still apply, ordered by file name. Any thread may call this. */
   List<RejectedFile> rejectedFiles() {
-    rejected
-        .values()
-        .removeIf(file -> !file.running().isEmpty() && !deployer.isInstalled(file.running()));
-    return List.copyOf(rejected.values());
+    return rejected.values().stream().sorted(Comparator.comparing(RejectedFile::name)).toList();
   }
 }

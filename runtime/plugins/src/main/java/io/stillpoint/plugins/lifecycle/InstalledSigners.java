@@ -56,8 +56,8 @@ final class InstalledSigners {
         || Collections.list(paths).stream().noneMatch(path -> path.matches("(?i).*\\.SF"))) {
       return List.of();
     }
-    // If the server dies meanwhile, the next start deletes this file as it does a stale copy.
-    Path copy = folders.createMissing().copies().resolve("0-signed.jar");
+    // If the server dies meanwhile, the next verification overwrites this file.
+    Path copy = folders.createMissing().copies().resolve("signed.jar");
     try {
       BundleContent.write(bundle, copy);
       return JarSigners.of(copy);

@@ -34,8 +34,7 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path 
    * stillpoint.data}.
    */
   static PluginFolders of(BundleContext context) {
-    String data = context.getProperty("stillpoint.data");
-    Path root = Path.of(data == null ? "stillpoint-data" : data).toAbsolutePath();
+    Path root = dataFolder(context);
     String bundles = context.getProperty("stillpoint.bundles");
     return new PluginFolders(
         folder(context, "stillpoint.etc", root.resolve("etc")),
@@ -44,13 +43,8 @@ record PluginFolders(Path etc, DeployFolder deploy, Path copies, @Nullable Path 
         bundles == null ? null : Path.of(bundles));
   }
 
-  /** Returns the file for the version of a bundle that its last update has replaced. */
-  Path previous(String symbolicName) {
-    return previousVersions().resolve(symbolicName + ".jar");
-  }
-
-  Path previousVersions() {
-    return etc.resolveSibling("data/previous-plugins");
+  static Path dataFolder(BundleContext context) {
+    return folder(context, "stillpoint.data", Path.of("stillpoint-data")).toAbsolutePath();
   }
 
   /** Returns the distribution's jar for a bundle, or null. */

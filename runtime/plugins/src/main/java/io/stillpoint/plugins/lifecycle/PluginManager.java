@@ -1,7 +1,7 @@
 package io.stillpoint.plugins.lifecycle;
 
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.admin.DetachedTask;
+import io.stillpoint.engine.admin.ChangeGuard;
 import io.stillpoint.engine.admin.InstanceChecks;
 import io.stillpoint.engine.admin.InstanceControl;
 import io.stillpoint.plugins.BackendBundle;
@@ -14,27 +14,25 @@ import io.stillpoint.plugins.PluginSummary;
 import io.stillpoint.plugins.Plugins;
 import io.stillpoint.plugins.RejectedFile;
 import io.stillpoint.plugins.TrustMode;
+import io.stillpoint.plugins.jar.Claims;
 import io.stillpoint.plugins.jar.JarSigners;
 import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.jar.Source;
 import io.stillpoint.plugins.jar.TrustPolicy;
-import io.stillpoint.server.audit.Actor;
-import io.stillpoint.server.audit.AuditEvent;
-import io.stillpoint.server.audit.AuditEvent.Result;
-import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.support.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -42,10 +40,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements {@link Plugins} and polls {@code deploy/}. One lock serializes the bundle changes from
- * both sources.
- */
+/** Implements {@link Plugins}, assembles the parts that change bundles, and runs their polls. */
 @Component(
     service = {Plugins.class, PluginManager.class},
     immediate = true)
@@ -55,163 +50,67 @@ public final class PluginManager implements Plugins {
   /** Allows two polls and an install within one second (RT-2). */
   private static final long POLL_INTERVAL_MILLIS = 200;
 
-  /** A command may have to wait for the first poll after a start, which reads every jar in full. */
-  private static final long LOCK_TIMEOUT_SECONDS = 60;
-
-  private final InstanceControl engine;
-  private final BackendBundles bundles;
-  private final JarStore jars;
-  private final BundleInstaller installer;
   private final ChangeJournal journal = new ChangeJournal();
+  private final BackendBundles bundles;
+  private final PluginFolders folders;
+  private final PluginStore store;
+  private final JarCopies copies;
+  private final DeployedJars deployed;
   private final InstalledSigners signers;
-  private final Probation probation;
   private final BundleLifecycle lifecycle;
+  private final BundlePlanner planner;
+  private final ChangeRunner runner;
   private final DeclaredPlugins declared;
-  private final ReentrantLock changeLock = new ReentrantLock();
+  private final LocalPins pins;
+  private final FilePlugins files;
   private final DeployWatcher watcher;
-  private final ScheduledExecutorService poller = Threads.scheduler("stillpoint-deploy", 1);
+  private final AutomaticRollback rollback;
+  private final ScheduledExecutorService poller;
 
   @Activate
   public PluginManager(
       BundleContext context,
       @Reference InstanceControl engine,
       @Reference InstanceChecks checks,
-      @Reference BackendBundles bundles) {
-    this.engine = engine;
+      @Reference ChangeGuard guard,
+      @Reference BackendBundles bundles)
+      throws IOException {
     this.bundles = bundles;
-    jars = new JarStore(PluginFolders.of(context));
-    probation = new Probation(jars.folders().previousVersions());
+    folders = PluginFolders.of(context).createMissing();
+    store = new PluginStore(PluginFolders.dataFolder(context));
+    copies = new JarCopies(folders);
+    deployed = new DeployedJars(folders.deploy());
+    signers = new InstalledSigners(folders, journal);
+
     FrameworkOperations framework = new FrameworkOperations(context);
     lifecycle = new BundleLifecycle(framework, engine, checks, bundles, journal);
-    installer =
-        new BundleInstaller(
-            framework, lifecycle, new RequirementChecker(context), jars, journal, probation);
-    declared = new DeclaredPlugins(this, framework, installer, jars, probation);
-    signers = new InstalledSigners(jars.folders(), journal);
-    try {
-      jars.deleteStaleCopies();
-    } catch (IOException e) {
-      LOG.warn("Old copies of jars cannot be deleted: {}", e.getMessage());
-    }
-    watcher = new DeployWatcher(jars.folders().deploy(), new FolderDeployer(framework));
+    planner =
+        new BundlePlanner(
+            framework, lifecycle, new RequirementChecker(context), copies, bundles, guard);
+    BundleInstaller installer = new BundleInstaller(framework, lifecycle, copies, folders, journal);
+    Probation probation = new Probation();
+    PluginSwitch plugins =
+        new PluginSwitch(store, folders, copies, planner, installer, probation, journal);
+    runner = new ChangeRunner(journal, copies, store);
+
+    declared = new DeclaredPlugins(runner, plugins, store, deployed, copies, planner);
+    pins = new LocalPins(runner, plugins, store, deployed, copies, planner);
+    files = new FilePlugins(runner, plugins, store, deployed, copies, framework);
+    watcher = new DeployWatcher(deployed, store, files);
+    rollback = new AutomaticRollback(runner, plugins, store, probation, bundles, lifecycle);
+    poller = Threads.scheduler("stillpoint-deploy", 1);
     ScheduledFuture<?> unused =
-        poller.scheduleWithFixedDelay(
-            this::poll, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        poller.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Applies changes in {@code deploy/}. Skips the poll while a command is changing a bundle. */
   private void poll() {
-    if (!changeLock.tryLock()) {
-      return;
-    }
     try {
-      probation
-          .bundles()
-          .forEach(
-              name ->
-                  bundles
-                      .find(name)
-                      .map(BackendBundle::bundle)
-                      .ifPresent(this::rollBackIfQuarantined));
-      watcher.poll();
-    } catch (IOException | RuntimeException e) {
+      runner.ifIdle(rollback::poll);
+      runner.ifIdle(watcher::poll);
+    } catch (RuntimeException e) {
       // An uncaught exception would silently cancel the schedule.
-      LOG.error("Cannot scan deploy/", e);
-    } finally {
-      changeLock.unlock();
+      LOG.error("Cannot check the plugins", e);
     }
-  }
-
-  private void rollBackIfQuarantined(Bundle bundle) {
-    String cause = lifecycle.quarantineCause(bundle).orElse(null);
-    if (cause == null) {
-      return;
-    }
-    String name = bundle.getSymbolicName();
-    LOG.warn("Rolling back {} soon after its update: {}", name, cause);
-    probation.fail(name, cause);
-    try {
-      runExclusively("Roll back " + name, () -> installer.rollBack(bundle, false).withNote(cause));
-      // An operator who reacts to the same fault must not bring the bad version back.
-      jars.delete(jars.folders().previous(name));
-      new AuditEvent(Actor.SERVER, "backend:rollback", name, Result.DONE)
-          .with("detail", cause)
-          .record();
-    } catch (AdminException e) {
-      LOG.warn("Cannot roll back {}: {}", name, e.getMessage());
-      new AuditEvent(Actor.SERVER, "backend:rollback", name, Result.FAILED)
-          .with("detail", Failures.message(e))
-          .record();
-    }
-  }
-
-  /** Returns the part that applies the deployment's declarations. */
-  public DeclaredPlugins declared() {
-    return declared;
-  }
-
-  /** Applies and audits the changes that the watcher detects. */
-  private final class FolderDeployer implements DeployWatcher.Deployer {
-    private final FrameworkOperations framework;
-
-    FolderDeployer(FrameworkOperations framework) {
-      this.framework = framework;
-    }
-
-    @Override
-    public Optional<String> onAdded(Path jar) {
-      return apply(
-          "deploy/" + jar.getFileName() + " was added",
-          () -> installer.deploy(jar),
-          " Remove the jar from deploy/: the next server start would load it or fail.");
-    }
-
-    @Override
-    public Optional<String> onRejectedRemoved(String symbolicName) {
-      return apply(
-          "the rejected jar of " + symbolicName + " was removed from deploy/",
-          () -> installer.restoreJar(symbolicName),
-          " The bundle keeps running until the server stops.");
-    }
-
-    @Override
-    public Optional<String> onRemoved(String symbolicName) {
-      return apply(
-          "the jar of " + symbolicName + " was removed from deploy/",
-          () -> installer.undeploy(symbolicName),
-          " The bundle keeps running until the server stops.");
-    }
-
-    private Optional<String> apply(
-        String description, Action<Optional<PluginChange>> action, String consequence) {
-      try {
-        runPossibleChange("Deploy: " + description, action)
-            .ifPresent(change -> audit(description, Result.DONE, describe(change)));
-        return Optional.empty();
-      } catch (AdminException e) {
-        audit(description, Result.FAILED, Failures.message(e));
-        return Optional.of(e.getMessage() + consequence);
-      }
-    }
-
-    private static String describe(PluginChange change) {
-      String versions = " '" + change.before() + "' to '" + change.after() + "' ";
-      return (change.bundle() + versions + change.note()).strip();
-    }
-
-    private static void audit(String description, Result result, String detail) {
-      new AuditEvent(Actor.FILE, "deploy", description, result).with("detail", detail).record();
-    }
-
-    @Override
-    public boolean isInstalled(String symbolicName) {
-      return framework.find(symbolicName) != null;
-    }
-  }
-
-  @Override
-  public List<RejectedFile> rejectedFiles() {
-    return watcher.rejectedFiles();
   }
 
   @Deactivate
@@ -219,190 +118,129 @@ public final class PluginManager implements Plugins {
     poller.shutdownNow();
   }
 
-  @FunctionalInterface
-  interface Action<T> {
-    T run() throws RejectedJarException, BundleException, InterruptedException, IOException;
+  /** Returns the part that applies the deployment's declarations. */
+  public DeclaredPlugins declared() {
+    return declared;
   }
 
-  @FunctionalInterface
-  private interface VoidAction {
-    void run() throws InterruptedException;
-  }
-
-  private void acquireLock() {
-    try {
-      if (changeLock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        return;
-      }
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
-    throw new AdminException(
-        "Another bundle change is in progress. Nothing was changed; retry when it has finished.");
-  }
-
-  private static AdminException interrupted() {
-    Thread.currentThread().interrupt();
-    return new AdminException("Interrupted: the server is being stopped.");
-  }
-
-  /**
-   * Runs an action under the lock, on a thread that a closing shell cannot interrupt. A
-   * half-finished change would leave instances stopped.
-   *
-   * @param changeOf finds in the action's result what the journal should report, if anything
-   */
-  private <T> T runExclusively(
-      String title, Action<T> action, Function<T, Optional<PluginChange>> changeOf) {
-    acquireLock();
-    try {
-      journal.begin(title);
-      T result = DetachedTask.run("stillpoint-bundles", () -> runTranslatingErrors(action));
-      journal.succeed(changeOf.apply(result).orElse(null));
-      return result;
-    } catch (RuntimeException e) {
-      journal.fail(e instanceof AdminException ? Failures.message(e) : "See log/stillpoint.log.");
-      throw e;
-    } finally {
-      changeLock.unlock();
-    }
-  }
-
-  private PluginChange runExclusively(String title, Action<PluginChange> action) {
-    return runExclusively(title, action, Optional::of);
-  }
-
-  /** Runs an action that returns its change, or empty if it has made none. */
-  Optional<PluginChange> runPossibleChange(String title, Action<Optional<PluginChange>> action) {
-    return runExclusively(title, action, Function.identity());
-  }
-
-  /** Runs an action that installs, updates or removes nothing. */
-  <T> T runWithoutChange(String title, Action<T> action) {
-    return runExclusively(title, action, result -> Optional.empty());
-  }
-
-  /** Like {@link #runWithoutChange}, without a result. */
-  private void runVoid(String title, VoidAction action) {
-    runPossibleChange(
-        title,
-        () -> {
-          action.run();
-          return Optional.empty();
-        });
-  }
-
-  private static <T> T runTranslatingErrors(Action<T> action) {
-    try {
-      return action.run();
-    } catch (RejectedJarException e) {
-      throw new AdminException(e.getMessage() + " Nothing was changed.");
-    } catch (BundleException e) {
-      throw FrameworkOperations.failure("The OSGi framework rejected the change", e);
-    } catch (IOException e) {
-      throw new AdminException("deploy/ cannot be read or written: " + e.getMessage());
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
-  }
-
-  @Override
-  public PluginChange install(Path jar) {
-    return runExclusively(
-        "Install " + jar.getFileName(), () -> installer.install(jars.copyTrusted(jar)));
-  }
-
-  @Override
-  public PluginChange uninstall(String backend, boolean discard, boolean allowHome) {
-    return runExclusively(
-        "Uninstall " + backend,
-        () -> installer.uninstall(find(backend).bundle(), discard, allowHome));
+  /** Returns the part that overrides owners on this server. */
+  public LocalPins pins() {
+    return pins;
   }
 
   @Override
   public void stop(String backend) {
-    runVoid("Stop " + backend, () -> installer.stop(find(backend).bundle()));
+    runner.call(
+        "Stop " + backend,
+        () -> {
+          Bundle bundle = find(backend).bundle();
+          if (lifecycle.stop(bundle, () -> {}).outcome()
+              instanceof BundleLifecycle.Outcome.Failed failed) {
+            throw new AdminException(
+                bundle.getSymbolicName() + " failed to stop: " + failed.problem());
+          }
+          return bundle;
+        });
   }
 
   @Override
   public List<String> start(String backend) {
     BackendBundle started =
-        runWithoutChange(
+        runner.call(
             "Start " + backend,
             () -> {
               BackendBundle found = find(backend);
-              installer.start(found.bundle());
+              lifecycle.start(found.bundle());
               return found;
             });
     List<String> names =
         bundles.configured(started).stream().map(ConfiguredInstance::instance).toList();
     try {
-      return engine.awaitServing(
-          started.bundle().getBundleId(), names, BundleLifecycle.START_TIMEOUT);
+      return lifecycle.awaitServing(started.bundle(), names);
     } catch (InterruptedException e) {
-      throw interrupted();
+      throw ChangeRunner.interrupted();
     }
   }
 
   @Override
-  public PluginChange rollBack(String backend, boolean discard) {
-    return runExclusively(
-        "Roll back " + backend, () -> installer.rollBack(find(backend).bundle(), discard));
+  public PluginChange reload(String backend, Consent consent) {
+    PluginChange change = files.reload(symbolicName(backend), consent);
+    watcher.accept(change.bundle());
+    return change;
   }
 
   @Override
-  public PluginChange update(Path jar, boolean discard) {
-    return updateWith(jar, new Consent(discard, false));
-  }
-
-  /** Like {@link #update(Path, boolean)}, but may also upgrade the schema. */
-  public PluginChange updateWith(Path jar, Consent consent) {
-    return runExclusively(
-        "Update from " + jar.getFileName(),
-        () -> installer.update(jars.copyTrusted(jar), consent, null));
-  }
-
-  @Override
-  public PluginChange updateInPlace(String backend, boolean discard, boolean upgradeSchema) {
-    return runExclusively(
-        "Update " + backend,
-        () -> installer.updateInPlace(find(backend).bundle(), new Consent(discard, upgradeSchema)));
+  public PluginChange unpin(String backend, Consent consent) {
+    // A pin may have uninstalled the bundle, which then has only its symbolic name.
+    return pins.unpin(
+        store.stateOf(backend).pinned().isPresent() ? backend : symbolicName(backend), consent);
   }
 
   @Override
   public PluginSummary inspect(Path file) {
-    return runWithoutChange(
-        "Check " + file.getFileName(), () -> inspectCopy(jars.copyTrusted(file)));
-  }
-
-  private PluginSummary inspectCopy(PluginJar jar) throws RejectedJarException, IOException {
-    try {
-      installer.checkRequirements(jar);
-      return new PluginSummary(
-          jar.backend(),
-          jar.symbolicName(),
-          jar.version().toString(),
-          jar.schema(),
-          Optional.empty(),
-          Optional.of(JarSigners.of(jar.file())));
-    } finally {
-      jars.delete(jar.file());
-    }
+    return runner.call(
+        "Check " + file.getFileName(),
+        () -> {
+          PluginJar jar = copies.copyTrusted(file);
+          planner.requireRunnable(jar);
+          return new PluginSummary(
+              jar.backend(),
+              jar.symbolicName(),
+              jar.version().toString(),
+              jar.schema(),
+              Optional.empty(),
+              Optional.empty(),
+              List.of(),
+              Optional.of(JarSigners.of(jar.file())));
+        });
   }
 
   @Override
   public List<PluginSummary> installed() {
-    return bundles.all().stream()
-        .map(
-            each ->
-                new PluginSummary(
-                    each.backend(),
-                    each.bundle().getSymbolicName(),
-                    each.bundle().getVersion().toString(),
-                    each.schema(),
-                    Optional.of(each.state()),
-                    signers.of(each.bundle())))
-        .toList();
+    return bundles.all().stream().map(this::summarize).toList();
+  }
+
+  private PluginSummary summarize(BackendBundle backend) {
+    Bundle bundle = backend.bundle();
+    Claims claims = deployed.claims(store.stateOf(bundle.getSymbolicName()));
+    return new PluginSummary(
+        backend.backend(),
+        bundle.getSymbolicName(),
+        bundle.getVersion().toString(),
+        backend.schema(),
+        Optional.of(backend.state()),
+        Optional.of(claims.owner()),
+        claims.files().stream().map(file -> "deploy/" + file.getFileName()).toList(),
+        signers.of(bundle));
+  }
+
+  @Override
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    for (PluginState state : store.states()) {
+      if (state.pinned().isPresent()) {
+        warnings.add(LocalPins.describe(state.bundle()));
+      }
+      if (isLeftOut(state)) {
+        warnings.add(
+            state.bundle()
+                + " was not loaded when this server started; log/stillpoint.log says why. Correct that, and run backend:install or restart the server.");
+      }
+    }
+    return warnings;
+  }
+
+  /** Disregards a plugin with two owners, whose file is listed as rejected. */
+  private boolean isLeftOut(PluginState state) {
+    return state.pinned().orElse(state.declared()) instanceof Source.Stored
+        && journal.idleAfter().isPresent()
+        && bundles.find(state.bundle()).isEmpty()
+        && deployed.claims(state).files().isEmpty();
+  }
+
+  @Override
+  public List<RejectedFile> rejectedFiles() {
+    return watcher.rejectedFiles();
   }
 
   @Override
@@ -413,10 +251,15 @@ public final class PluginManager implements Plugins {
   @Override
   public TrustMode trust() {
     try {
-      return TrustPolicy.read(jars.folders().etc()).mode();
+      return TrustPolicy.read(folders.etc()).mode();
     } catch (RejectedJarException e) {
       return TrustMode.INVALID;
     }
+  }
+
+  /** Returns the symbolic name of an installed backend, or throws {@link AdminException}. */
+  public String symbolicName(String backend) {
+    return find(backend).bundle().getSymbolicName();
   }
 
   /** Returns an installed backend, or throws {@link AdminException}. */

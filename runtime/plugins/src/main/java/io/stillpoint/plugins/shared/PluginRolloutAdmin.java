@@ -10,7 +10,8 @@ import io.stillpoint.plugins.Consent;
 import io.stillpoint.plugins.JarSource;
 import io.stillpoint.plugins.PluginChange;
 import io.stillpoint.plugins.PluginRollouts;
-import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.lifecycle.DeclaredPlugins;
+import io.stillpoint.plugins.lifecycle.LocalPins;
 import io.stillpoint.plugins.lifecycle.PluginManager;
 import io.stillpoint.plugins.source.Download;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ import org.osgi.service.component.annotations.Reference;
 public final class PluginRolloutAdmin implements PluginRollouts {
   private final BundleContext context;
   private final PluginManager plugins;
+  private final DeclaredPlugins declared;
+  private final LocalPins pins;
   private final Deployment deployment;
 
   @Activate
@@ -33,6 +36,8 @@ public final class PluginRolloutAdmin implements PluginRollouts {
       BundleContext context, @Reference PluginManager plugins, @Reference Deployment deployment) {
     this.context = context;
     this.plugins = plugins;
+    declared = plugins.declared();
+    pins = plugins.pins();
     this.deployment = deployment;
   }
 
@@ -40,14 +45,9 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   public Started install(JarSource source, boolean local) {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
-      if (staysHere(PluginJar.symbolicName(jar), local)) {
-        return here(plugins.install(jar));
-      }
-      return rollOut(
-          read(),
-          plugins.declared().declare(jar, Optional.empty()),
-          new Terms(Occasion.CHANGE, false),
-          jar);
+      return local
+          ? pinned(pins.install(jar))
+          : rollOut(read(), declared.checkInstall(jar), new Terms(Occasion.CHANGE, false), jar);
     }
   }
 
@@ -55,70 +55,51 @@ public final class PluginRolloutAdmin implements PluginRollouts {
   public Started update(JarSource source, Consent consent, boolean local) {
     try (Download download = new Download(context)) {
       Path jar = download.fetch(source);
-      if (staysHere(PluginJar.symbolicName(jar), local)) {
-        return here(plugins.updateWith(jar, consent));
-      }
-      return rollOut(
-          read(),
-          plugins.declared().declare(jar, Optional.of(consent)),
-          new Terms(Occasion.CHANGE, consent.discard(), consent.schemaUpgrade()),
-          jar);
+      Terms terms = new Terms(Occasion.CHANGE, consent.discard(), consent.schemaUpgrade());
+      return local
+          ? pinned(pins.update(jar, consent))
+          : rollOut(read(), declared.checkUpdate(jar, consent), terms, jar);
     }
   }
 
   @Override
   public Started rollBack(String backend, boolean discard, boolean local) {
-    String bundle = plugins.find(backend).bundle().getSymbolicName();
-    if (staysHere(bundle, local)) {
-      return here(plugins.rollBack(backend, discard));
+    String bundle = plugins.symbolicName(backend);
+    if (local) {
+      return pinned(pins.rollBack(bundle, new Consent(discard, false)));
     }
     Declarations basis = read();
-    if (basis.previous().get(Plugin.keyOf(bundle)) instanceof Plugin previous
-        && !previous.isAbsent()) {
-      return rollOut(basis, previous, new Terms(Occasion.ROLLBACK, discard), null);
-    }
-    throw new AdminException(
-        "The deployment has no previous version of "
-            + bundle
-            + ". To undo an update of only this server, add --local.");
+    Plugin previous = declared.checkRollback(bundle, basis.previous());
+    return rollOut(basis, previous, new Terms(Occasion.ROLLBACK, discard), null);
   }
 
   @Override
-  public Started uninstall(String backend, boolean discard, boolean allowHome, boolean local) {
-    String bundle = plugins.find(backend).bundle().getSymbolicName();
-    if (staysHere(bundle, local)) {
-      return here(plugins.uninstall(backend, discard, allowHome));
-    } else if (allowHome) {
-      throw new AdminException(
-          "--yes needs --local, because a rollout needs the home instance. Nothing was changed.");
-    }
-    return rollOut(read(), Plugin.absent(bundle), new Terms(Occasion.CHANGE, discard), null);
-  }
-
-  /** A lone server need not put a jar in its database, unless an earlier one is declared there. */
-  private boolean staysHere(String bundle, boolean local) {
+  public Started uninstall(String backend, boolean discard, boolean local) {
+    String bundle = plugins.symbolicName(backend);
+    Consent consent = new Consent(discard, false);
+    Terms terms = new Terms(Occasion.CHANGE, discard);
     return local
-        || (!deployment.isShared()
-            && !deployment.lastKnown().current().containsKey(Plugin.keyOf(bundle)));
+        ? pinned(pins.uninstall(bundle, consent))
+        : rollOut(read(), declared.checkUninstall(bundle, consent), terms, null);
   }
 
-  private static Started here(PluginChange change) {
-    return new Started(change, Optional.empty());
+  private static Started pinned(PluginChange change) {
+    return new Started(change.withNote(LocalPins.describe(change.bundle())), Optional.empty());
   }
 
   private Declarations read() {
     try {
       return deployment.readForChange();
     } catch (AdminException e) {
-      throw new AdminException(e.getMessage() + " To change only this server, add --local.");
+      throw new AdminException(
+          e.getMessage() + " To pin the change on this server alone, add --local.");
     }
   }
 
   private Started rollOut(Declarations basis, Plugin plugin, Terms terms, @Nullable Path jar) {
     String job = deployment.rollOut(basis, plugin, terms, jar);
     PluginChange change =
-        plugins
-            .declared()
+        declared
             .lastChange(plugin.bundle())
             .orElseThrow(
                 () ->

@@ -6,7 +6,6 @@ import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.plugins.config.ConfigurationReconciler;
 import io.stillpoint.plugins.config.SettingsCatalog;
 import io.stillpoint.plugins.lifecycle.PluginManager;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +56,9 @@ public final class ServerTarget implements DeploymentTarget {
 
   @Override
   public Optional<String> conflict(Declaration applied) {
-    try {
-      return applied instanceof Plugin plugin
-          ? plugins.declared().conflict(plugin)
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.of(
-          "Cannot compare " + applied.title() + " with this server's files: " + e.getMessage());
-    }
+    return applied instanceof Plugin plugin
+        ? plugins.declared().conflict(plugin)
+        : Optional.empty();
   }
 
   @Override

@@ -31,7 +31,7 @@ class JarVerifierTest {
   private static final String LIBRARY = "lib/driver.jar";
 
   /** Stands for the component. It refers to other classes of its package. */
-  private static final Class<?> MAIN = DeployOverlay.class;
+  private static final Class<?> MAIN = StartupBundles.class;
 
   @TempDir Path folder;
   private final Map<String, byte[]> entries = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ class JarVerifierTest {
   void assembleBundle() throws Exception {
     setHeaders("Service-Component: " + COMPONENT);
     put(COMPONENT, "<component><implementation class='" + MAIN.getName() + "'/></component>");
-    Path classes = Path.of(MAIN.getResource("DeployOverlay.class").toURI()).getParent();
+    Path classes = Path.of(MAIN.getResource("StartupBundles.class").toURI()).getParent();
     try (Stream<Path> files = Files.list(classes)) {
       for (Path file : files.toList()) {
         entries.put("io/stillpoint/plugins/jar/" + file.getFileName(), Files.readAllBytes(file));
@@ -74,7 +74,7 @@ class JarVerifierTest {
   }
 
   private static byte[] classFor(int javaVersion) throws IOException {
-    try (InputStream in = MAIN.getResourceAsStream("DeployOverlay.class")) {
+    try (InputStream in = MAIN.getResourceAsStream("StartupBundles.class")) {
       byte[] content = in.readAllBytes();
       content[7] = (byte) (javaVersion + 44);
       return content;
@@ -122,8 +122,9 @@ class JarVerifierTest {
   void rejectsMissingClasses() throws IOException {
     put(MANIFEST, new String(entries.get(MANIFEST), ISO_8859_1).replace("org.osgi", "other"));
     assertRejected("lacks the class org.osgi.framework.");
-    entries.remove(entryOf(PluginJar.class));
+    byte[] removed = entries.remove(entryOf(PluginJar.class));
     assertRejected("lacks the class " + PluginJar.class.getName());
+    entries.put(entryOf(PluginJar.class), removed);
     entries.remove(entryOf(MAIN));
     assertRejected("lacks the class " + MAIN.getName());
     setHeaders("Bundle-Activator: com.example.Activator");

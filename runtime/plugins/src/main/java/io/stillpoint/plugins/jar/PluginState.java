@@ -1,0 +1,53 @@
+package io.stillpoint.plugins.jar;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a server remembers of one plugin.
+ *
+ * @param bundle the symbolic name
+ * @param declared the deployment's version, as this server last applied it
+ * @param pinned the version that overrides every owner on this server
+ * @param previous the version that the last update has replaced
+ * @param withdrawal a declared jar that this server has rolled back, until the others follow
+ */
+public record PluginState(
+    String bundle,
+    Source declared,
+    Optional<Source> pinned,
+    Optional<Source> previous,
+    Optional<Withdrawal> withdrawal) {
+  /** The digest of a jar that failed soon after its update, and how it failed. */
+  public record Withdrawal(String sha256, String reason) {}
+
+  /** Returns the state of a plugin that nothing has changed. */
+  public static PluginState initial(String bundle) {
+    return new PluginState(
+        bundle, Source.SHIPPED, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  public PluginState withDeclared(Source source) {
+    return new PluginState(bundle, source, pinned, previous, Optional.empty());
+  }
+
+  public PluginState withPin(Source source) {
+    return new PluginState(bundle, declared, Optional.of(source), previous, withdrawal);
+  }
+
+  public PluginState withoutPin() {
+    return new PluginState(bundle, declared, Optional.empty(), previous, withdrawal);
+  }
+
+  public PluginState withPrevious(Optional<Source> source) {
+    return new PluginState(bundle, declared, pinned, source, withdrawal);
+  }
+
+  public PluginState withWithdrawal(Withdrawal failed) {
+    return new PluginState(bundle, declared, pinned, previous, Optional.of(failed));
+  }
+
+  Stream<Source> sources() {
+    return Stream.of(Optional.of(declared), pinned, previous).flatMap(Optional::stream);
+  }
+}

@@ -1,0 +1,98 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.plugins.BackendBundle;
+import io.stillpoint.plugins.BackendBundles;
+import io.stillpoint.plugins.Consent;
+import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.jar.Claims;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.jar.Source;
+import io.stillpoint.server.audit.Actor;
+import io.stillpoint.server.audit.AuditEvent;
+import io.stillpoint.support.concurrent.Failures;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.osgi.framework.BundleException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Returns to the previous version of a bundle that is quarantined during its {@link Probation}. */
+final class AutomaticRollback {
+  private static final Logger LOG = LoggerFactory.getLogger(AutomaticRollback.class);
+
+  private final ChangeRunner runner;
+  private final PluginSwitch plugins;
+  private final PluginStore store;
+
+  private final Probation probation;
+  private final BackendBundles bundles;
+  private final BundleLifecycle lifecycle;
+
+  AutomaticRollback(
+      ChangeRunner runner,
+      PluginSwitch plugins,
+      PluginStore store,
+      Probation probation,
+      BackendBundles bundles,
+      BundleLifecycle lifecycle) {
+    this.runner = runner;
+    this.plugins = plugins;
+    this.store = store;
+    this.probation = probation;
+    this.bundles = bundles;
+    this.lifecycle = lifecycle;
+  }
+
+  void poll() {
+    for (String bundle : probation.bundles()) {
+      bundles
+          .find(bundle)
+          .map(BackendBundle::bundle)
+          .flatMap(lifecycle::quarantineCause)
+          .ifPresent(cause -> rollBackAndAudit(bundle, cause));
+    }
+  }
+
+  private void rollBackAndAudit(String bundle, String cause) {
+    LOG.warn("Rolling back {} soon after its update: {}", bundle, cause);
+    probation.end(bundle);
+    try {
+      runner.change("Roll back " + bundle, () -> rollBack(bundle, cause));
+      audit(bundle, AuditEvent.Result.DONE, cause);
+    } catch (AdminException e) {
+      LOG.warn("Cannot roll back {}: {}", bundle, e.getMessage());
+      audit(bundle, AuditEvent.Result.FAILED, Failures.message(e));
+    }
+  }
+
+  private PluginChange rollBack(String bundle, String cause)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    PluginState state = store.stateOf(bundle);
+    Source previous = LocalPins.requirePrevious(state);
+    PluginState next;
+    if (state.pinned().isEmpty() && state.declared() instanceof Source.Stored failed) {
+      // Saved first, so that the other servers are told even if this one cannot return.
+      PluginState.Withdrawal withdrawal = new PluginState.Withdrawal(failed.sha256(), cause);
+      store.save(state.withWithdrawal(withdrawal));
+      next = state.withDeclared(previous).withWithdrawal(withdrawal);
+    } else {
+      // The server must not change an operator's file, so it overrides the file.
+      next = state.withPin(previous);
+    }
+    // No file has a say: one that has appeared since the update must not prevent the return.
+    PluginChange change = plugins.apply(plugins.plan(new Claims(next, List.of()), Consent.NONE));
+    // An operator who reacts to the same fault must not bring the bad version back.
+    store.save(next.withPrevious(Optional.empty()));
+    return change.withNote(cause);
+  }
+
+  private static void audit(String bundle, AuditEvent.Result result, String detail) {
+    new AuditEvent(Actor.SERVER, "backend:rollback", bundle, result)
+        .with("detail", detail)
+        .record();
+  }
+}

@@ -1,0 +1,104 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.plugins.Consent;
+import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.jar.Source;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Changes a plugin on this server alone, without the metadata store. Each change pins its result,
+ * which then overrides the plugin's owner until {@link #unpin}. A {@code bundle} parameter is a
+ * symbolic name. Thread safe; methods fail with {@code AdminException}.
+ */
+public final class LocalPins {
+  private final ChangeRunner runner;
+  private final PluginSwitch plugins;
+  private final PluginStore store;
+  private final DeployedJars deployed;
+  private final JarCopies copies;
+  private final BundlePlanner planner;
+
+  LocalPins(
+      ChangeRunner runner,
+      PluginSwitch plugins,
+      PluginStore store,
+      DeployedJars deployed,
+      JarCopies copies,
+      BundlePlanner planner) {
+    this.runner = runner;
+    this.plugins = plugins;
+    this.store = store;
+    this.deployed = deployed;
+    this.copies = copies;
+    this.planner = planner;
+  }
+
+  public PluginChange install(Path file) {
+    return runner.change(
+        "Install " + file.getFileName(),
+        () -> {
+          PluginJar jar = copies.copyTrusted(file);
+          planner.requireNoOtherVersion(jar);
+          return plugins.apply(planPin(jar.symbolicName(), store.add(jar), Consent.NONE));
+        });
+  }
+
+  public PluginChange update(Path file, Consent consent) {
+    return runner.change(
+        "Update from " + file.getFileName(),
+        () -> {
+          PluginJar jar = copies.copyTrusted(file);
+          planner.requireInstalled(jar);
+          return plugins.applyOnProbation(planPin(jar.symbolicName(), store.add(jar), consent));
+        });
+  }
+
+  public PluginChange rollBack(String bundle, Consent consent) {
+    return runner.change(
+        "Roll back " + bundle,
+        () -> plugins.apply(planPin(bundle, requirePrevious(store.stateOf(bundle)), consent)));
+  }
+
+  public PluginChange uninstall(String bundle, Consent consent) {
+    return runner.change(
+        "Uninstall " + bundle, () -> plugins.apply(planPin(bundle, Source.ABSENT, consent)));
+  }
+
+  /** Returns to the owner's version. The pin stays if that version is rolled back. */
+  PluginChange unpin(String bundle, Consent consent) {
+    return runner.change(
+        "Unpin " + bundle,
+        () -> {
+          PluginState state = store.stateOf(bundle);
+          if (state.pinned().isEmpty()) {
+            throw new RejectedJarException(bundle + " is not pinned on this server.");
+          }
+          return plugins.apply(plugins.plan(deployed.claims(state.withoutPin()), consent));
+        });
+  }
+
+  /** Returns the sentences that remind an operator of a pin. */
+  public static String describe(String bundle) {
+    return "%s is pinned on this server, and does not follow its owner. To end the pin, run backend:update %s --unpin."
+        .formatted(bundle, bundle);
+  }
+
+  static Source requirePrevious(PluginState state) throws RejectedJarException {
+    return state
+        .previous()
+        .orElseThrow(
+            () ->
+                new RejectedJarException(
+                    "This server has no previous version of " + state.bundle() + "."));
+  }
+
+  private PluginSwitch.Plan planPin(String bundle, Source source, Consent consent)
+      throws RejectedJarException, IOException {
+    return plugins.plan(deployed.claims(store.stateOf(bundle).withPin(source)), consent);
+  }
+}

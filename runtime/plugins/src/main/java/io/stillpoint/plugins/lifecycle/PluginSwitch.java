@@ -1,0 +1,136 @@
+package io.stillpoint.plugins.lifecycle;
+
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.plugins.Consent;
+import io.stillpoint.plugins.PluginActivity.Step;
+import io.stillpoint.plugins.PluginChange;
+import io.stillpoint.plugins.jar.Claims;
+import io.stillpoint.plugins.jar.PluginJar;
+import io.stillpoint.plugins.jar.PluginState;
+import io.stillpoint.plugins.jar.PluginStore;
+import io.stillpoint.plugins.jar.RejectedJarException;
+import io.stillpoint.plugins.jar.Source;
+import io.stillpoint.plugins.jar.TrustPolicy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.osgi.framework.BundleException;
+
+/**
+ * Takes a plugin to a new {@link PluginState}: finds the version that its owner then wants, runs
+ * that version, and saves the state. Declarations, pins and files all change bundles this way.
+ *
+ * <p>Not thread safe; {@link ChangeRunner} serializes the changes.
+ */
+final class PluginSwitch {
+  private final PluginStore store;
+  private final PluginFolders folders;
+  private final JarCopies copies;
+  private final BundlePlanner planner;
+  private final BundleInstaller installer;
+  private final Probation probation;
+  private final ChangeJournal journal;
+
+  PluginSwitch(
+      PluginStore store,
+      PluginFolders folders,
+      JarCopies copies,
+      BundlePlanner planner,
+      BundleInstaller installer,
+      Probation probation,
+      ChangeJournal journal) {
+    this.store = store;
+    this.folders = folders;
+    this.copies = copies;
+    this.planner = planner;
+    this.installer = installer;
+    this.probation = probation;
+    this.journal = journal;
+  }
+
+  /** A checked change of a bundle, and the state to save with it. */
+  record Plan(PluginState state, BundlePlan bundle) {
+    boolean changesBundle() {
+      return !(bundle instanceof BundlePlan.Keep || bundle instanceof BundlePlan.LeaveAbsent);
+    }
+  }
+
+  Plan plan(Claims wanted, Consent consent) throws RejectedJarException, IOException {
+    String bundle = wanted.state().bundle();
+    Optional<PluginJar> jar = read(bundle, wanted.source());
+    if (jar.isEmpty()) {
+      return new Plan(wanted.state(), planner.planToRemove(bundle, consent));
+    } else if (!jar.get().symbolicName().equals(bundle)) {
+      throw new RejectedJarException(
+          "The jar of " + bundle + " now contains a different bundle, " + jar.get().title() + ".");
+    }
+    return new Plan(wanted.state(), planner.planToRun(jar.get(), consent));
+  }
+
+  /** Returns the trusted jar of a source, or empty if the source provides none. */
+  Optional<PluginJar> read(String bundle, Source source) throws RejectedJarException, IOException {
+    if (source instanceof Source.Stored stored) {
+      return Optional.of(store.read(bundle, stored, TrustPolicy.read(folders.etc())));
+    } else if (source instanceof Source.Deployed deployed) {
+      return Optional.of(copies.copyDeployed(deployed.file()));
+    }
+    return source instanceof Source.Shipped ? copies.copyShipped(bundle) : Optional.empty();
+  }
+
+  /** Applies a plan. The state is saved last, so a version that crashes the server is forgotten. */
+  PluginChange apply(Plan plan)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    PluginState state = stage(plan);
+    PluginChange change = installer.apply(plan.bundle());
+    if (plan.changesBundle()) {
+      probation.end(state.bundle());
+      journal.step(Step.COMMIT);
+    }
+    try {
+      store.save(state);
+    } catch (IOException e) {
+      throw new AdminException(
+          "%s The change cannot be saved (%s), so a restart may undo it."
+              .formatted(change.headline(), e.getMessage()));
+    }
+    return change;
+  }
+
+  /** Like {@link #apply}, and puts a new version on probation if there is a way back. */
+  PluginChange applyOnProbation(Plan plan)
+      throws RejectedJarException, BundleException, InterruptedException, IOException {
+    PluginChange change = apply(plan);
+    if (plan.bundle() instanceof BundlePlan.Replace replace && replace.isReversible()) {
+      probation.begin(change.bundle());
+    }
+    return change;
+  }
+
+  /** Saves a declaration that a pin or a file keeps from taking effect. */
+  PluginChange saveOnly(PluginState state) throws IOException {
+    store.save(state);
+    return installer.describe(state.bundle());
+  }
+
+  /** Keeps the version that a plan replaces, and returns the state that names it. */
+  private PluginState stage(Plan plan) throws RejectedJarException, IOException {
+    if (!(plan.bundle() instanceof BundlePlan.Replace replace)) {
+      return plan.bundle() instanceof BundlePlan.Keep
+          ? plan.state()
+          : plan.state().withPrevious(Optional.empty());
+    }
+    journal.step(Step.STAGE);
+    Path shipped = folders.shipped(plan.state().bundle());
+    Source previous =
+        shipped != null && JarCopies.hasContent(replace.bundle(), shipped)
+            ? Source.SHIPPED
+            : store.add(replace.old());
+    PluginState state = plan.state().withPrevious(Optional.of(previous));
+    if (!replace.isReversible()) {
+      // Saved first, because after a crash the old version could not open the database.
+      probation.end(state.bundle());
+      store.save(state);
+    }
+    return state;
+  }
+}
