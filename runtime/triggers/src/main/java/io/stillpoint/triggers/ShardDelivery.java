@@ -12,6 +12,9 @@ import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Failures;
 import io.stillpoint.triggers.admin.Triggers.State;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +63,11 @@ final class ShardDelivery implements AutoCloseable {
   private boolean mayHaveRecords = true;
   private int batchSize;
 
+  /**
+   * Where this server left the shard under an earlier claim, until the next read has checked it.
+   */
+  private Optional<Bookmark> formerPlace = Optional.empty();
+
   /** The failures of any kind since the shard last advanced. */
   private int failures;
 
@@ -81,6 +89,15 @@ final class ShardDelivery implements AutoCloseable {
 
   ShardState state() {
     return state;
+  }
+
+  /**
+   * Has the next read check a state from this server's memory. If the checkpoint was rolled back
+   * with the table, and too briefly to start a timeline, nothing else shows it.
+   */
+  void compareWith(ShardState former) {
+    boolean noticedSince = !former.trail().rollback().equals(state.trail().rollback());
+    formerPlace = noticedSince ? Optional.empty() : Optional.of(former.next());
   }
 
   int failedReads() {
@@ -116,7 +133,7 @@ final class ShardDelivery implements AutoCloseable {
           () -> {
             try {
               outcome.complete(
-                  ready.stale().hasPassed()
+                  ready.stale().hasPassed() || context.catalog().isDeleted(trigger.id())
                       ? new Outcome.Withheld()
                       : Outcome.of(context.transport(), trigger.definition(), ready.event()));
             } finally {
@@ -148,8 +165,8 @@ final class ShardDelivery implements AutoCloseable {
   }
 
   private void read() {
+    StreamReader.Records page = withReader(this::readPage);
     Bookmark from = state.next();
-    StreamReader.Records page = withReader(reader -> reader.read(number, from, batchSize, memory));
     if (!page.records().isEmpty()) {
       Event event = Event.of(trigger, page);
       memory.resize(event.json().length());
@@ -166,8 +183,47 @@ final class ShardDelivery implements AutoCloseable {
     pause(BATCHING_PAUSE);
   }
 
+  private StreamReader.Records readPage(StreamReader reader) {
+    formerPlace
+        .filter(reader::isRolledBack)
+        .ifPresent(lost -> state = state.with(state.trail().afterLossOf(lost)));
+    formerPlace = Optional.empty();
+    StreamReader.Records page;
+    try {
+      page = reader.read(number, state.next(), batchSize, memory);
+    } catch (ServiceException e) {
+      if (e.type() != ErrorType.TRIMMED_DATA_ACCESS || !reader.isRolledBack(state.next())) {
+        throw e;
+      }
+      rewind(reader);
+      memory.close();
+      page = reader.read(number, state.next(), batchSize, memory);
+    }
+    state = state.with(state.trail().afterReadOn(reader.instance(), context.host().timelines()));
+    return page;
+  }
+
+  /**
+   * Goes back to the last known place that a rollback has left, so that no new record is skipped.
+   */
+  private void rewind(StreamReader reader) {
+    List<Bookmark> newestFirst = new ArrayList<>(state.trail().places());
+    Collections.reverse(newestFirst);
+    newestFirst.add(trigger.start());
+    Bookmark shared =
+        newestFirst.stream()
+            .filter(place -> !reader.isTrimmed(place) && !reader.isRolledBack(place))
+            .findFirst()
+            .orElseGet(reader::trimHorizon);
+    LOG.warn(
+        "{} of table '{}' goes back in its stream, which was rolled back.",
+        trigger.id(),
+        trigger.definition().table());
+    advanceTo(state.with(state.trail().afterLossOf(state.next())).movedTo(shared));
+  }
+
   private void skipGapIfAccepted() {
-    if (new AcceptedGaps(context.host().metadata(), trigger.id()).contains(number, state.next())) {
+    if (new Acknowledgments(context.host().metadata(), trigger.id()).hasGap(number, state.next())) {
       state = state.movedTo(withReader(StreamReader::trimHorizon));
       failuresOfRecord = 0;
     } else {
@@ -186,17 +242,10 @@ final class ShardDelivery implements AutoCloseable {
       // A gap must not be forgotten, and an ended stream expires after a day.
       pause(BACKOFF.delay(failures++));
     } else if (type == ErrorType.TRIMMED_DATA_ACCESS) {
-      report(
-          State.GAP,
-          "Its stream has a gap, because records have expired or the table's database was rolled back. To continue with the oldest record, run trigger:accept "
-              + trigger.id()
-              + ".");
+      report(State.GAP, "Its stream has a gap, because records have expired. Run recover.");
       pause(GAP_POLL_INTERVAL);
     } else if (type == ErrorType.RESOURCE_NOT_FOUND) {
-      retry(
-          "Its stream does not exist, and records may be lost. Unless the table comes back, run trigger:delete "
-              + trigger.id()
-              + ".");
+      retry("Its stream does not exist, and records may be lost. Run recover.");
     } else {
       failedReads++;
       // The unread records begin to age about now.

@@ -1,6 +1,5 @@
 package io.stillpoint.triggers;
 
-import static io.stillpoint.engine.codec.FieldType.INT;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
 import static io.stillpoint.engine.codec.FieldType.LONG;
 import static io.stillpoint.engine.codec.FieldType.enumOf;
@@ -27,21 +26,17 @@ import org.jspecify.annotations.Nullable;
 record ShardState(
     State state,
     Bookmark next,
+    Trail trail,
     @Nullable Instant waitingSince,
     long delivered,
     long deadLetters,
     Optional<String> problem) {
-  static final Layout<Bookmark> BOOKMARK =
-      fields ->
-          new Bookmark(
-              fields.required("position", LONG, Bookmark::position),
-              fields.required("nonce", INT, Bookmark::nonce));
-
   private static final Layout<ShardState> LAYOUT =
       fields ->
           new ShardState(
               fields.required("state", enumOf(State.class), ShardState::state),
-              fields.inline(BOOKMARK, ShardState::next),
+              fields.inline(Trail.BOOKMARK, ShardState::next),
+              fields.inline(Trail.LAYOUT, ShardState::trail),
               fields.optional("waitingSince", ISO_TIME, ShardState::waitingSince),
               fields.required("delivered", LONG, ShardState::delivered),
               fields.required("deadLetters", LONG, ShardState::deadLetters),
@@ -52,34 +47,65 @@ record ShardState(
           "trigger checkpoint",
           fields -> fields.required("shards", listOf(objectOf(LAYOUT)), shards -> shards));
 
-  static ShardState startingAt(Bookmark start) {
-    return new ShardState(State.FOLLOWING, start, null, 0, 0, Optional.empty());
+  static ShardState startingAt(Bookmark start, Optional<String> timeline) {
+    return new ShardState(
+        State.FOLLOWING,
+        start,
+        new Trail(List.of(), timeline, Optional.empty()),
+        null,
+        0,
+        0,
+        Optional.empty());
   }
 
   ShardState movedTo(Bookmark place) {
-    return new ShardState(State.FOLLOWING, place, null, delivered, deadLetters, Optional.empty());
+    return new ShardState(
+        State.FOLLOWING,
+        place,
+        trail.afterMove(next, place),
+        null,
+        delivered,
+        deadLetters,
+        Optional.empty());
   }
 
   ShardState afterDelivery(Bookmark end, int records) {
     return new ShardState(
-        State.FOLLOWING, end, null, delivered + records, deadLetters, Optional.empty());
+        State.FOLLOWING,
+        end,
+        trail.afterMove(next, end),
+        null,
+        delivered + records,
+        deadLetters,
+        Optional.empty());
   }
 
   ShardState afterDeadLetter(Bookmark end) {
-    return new ShardState(State.FOLLOWING, end, null, delivered, deadLetters + 1, Optional.empty());
+    return new ShardState(
+        State.FOLLOWING,
+        end,
+        trail.afterMove(next, end),
+        null,
+        delivered,
+        deadLetters + 1,
+        Optional.empty());
   }
 
   ShardState withWaitingSince(Instant time) {
-    return new ShardState(state, next, time, delivered, deadLetters, problem);
+    return new ShardState(state, next, trail, time, delivered, deadLetters, problem);
+  }
+
+  ShardState with(Trail changed) {
+    return new ShardState(state, next, changed, waitingSince, delivered, deadLetters, problem);
   }
 
   ShardState in(State newState, String reason) {
     return new ShardState(
-        newState, next, waitingSince, delivered, deadLetters, Optional.of(reason));
+        newState, next, trail, waitingSince, delivered, deadLetters, Optional.of(reason));
   }
 
   ShardState ended() {
     return new ShardState(
-        State.ENDED, next, waitingSince, delivered, deadLetters, Optional.empty());
+        State.ENDED, next, trail, waitingSince, delivered, deadLetters, Optional.empty());
   }
 }

@@ -7,25 +7,26 @@ import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.Job;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.deployment.SensitiveRecord;
+import io.stillpoint.engine.deployment.record.DeploymentRecord;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.triggers.admin.Triggers.Definition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The part of a trigger that never changes: the payload of its job.
+ * The part of a trigger that never changes: its entry in the deployment record.
  *
  * @param region that of the stream's ARN
  * @param label the StreamLabel
  * @param start the first place in every shard
+ * @param timeline that of the table's instance at the start; empty for an instance in memory
  */
 record Trigger(
     String id,
@@ -34,7 +35,8 @@ record Trigger(
     String region,
     String label,
     int shards,
-    Bookmark start) {
+    Bookmark start,
+    Optional<String> timeline) {
   static final String KIND = "trigger";
 
   private static final Layout<Definition> DEFINITION =
@@ -61,15 +63,19 @@ record Trigger(
                   fields.required("region", TEXT, Trigger::region),
                   fields.required("label", TEXT, Trigger::label),
                   fields.required("shards", INT, Trigger::shards),
-                  fields.required("start", objectOf(ShardState.BOOKMARK), Trigger::start)));
+                  fields.required("start", objectOf(Trail.BOOKMARK), Trigger::start),
+                  fields.optionalText("timeline", Trigger::timeline)));
 
-  static Trigger of(Job job) {
-    return CODEC.decode(job.payload());
+  static Optional<Trigger> find(DeploymentRecord record, String id) {
+    return Optional.ofNullable(record.triggers().get(id)).map(Bytes::utf8).map(CODEC::decode);
   }
 
-  /** Returns what is signed for a job. */
-  static SensitiveRecord sensitive(String id, Bytes payload) {
-    return new SensitiveRecord(KIND + "/" + id, payload.utf8());
+  /** Returns a record's triggers, ordered by ID. */
+  static List<Trigger> allOf(DeploymentRecord record) {
+    return record.triggers().keySet().stream()
+        .sorted()
+        .flatMap(id -> find(record, id).stream())
+        .toList();
   }
 
   StreamRef stream() {
@@ -87,7 +93,7 @@ record Trigger(
   /** Decodes a checkpoint, which is empty at first. */
   List<ShardState> shardsAt(Bytes checkpoint) {
     return checkpoint.isEmpty()
-        ? Collections.nCopies(shards, ShardState.startingAt(start))
+        ? Collections.nCopies(shards, ShardState.startingAt(start, timeline))
         : ShardState.CHECKPOINT.decode(checkpoint);
   }
 }

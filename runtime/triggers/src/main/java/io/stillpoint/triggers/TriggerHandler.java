@@ -1,6 +1,6 @@
 package io.stillpoint.triggers;
 
-import io.stillpoint.api.coordination.Job;
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.job.JobDeclinedException;
 import io.stillpoint.engine.job.JobHandler;
@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
@@ -29,14 +29,13 @@ final class TriggerHandler implements JobHandler {
   private static final int MAX_FAILED_READS = 6;
 
   private final TriggerContext context;
-  private final Job job;
   private final Trigger trigger;
   private final Runnable wakeUp;
   private final Runnable onWrite;
   private final AtomicBoolean written = new AtomicBoolean();
   private final List<ShardDelivery> shards = new ArrayList<>();
   private List<ShardState> saved;
-  private boolean verified;
+  private boolean hasSaved;
   private int nextShard;
 
   /**
@@ -44,14 +43,17 @@ final class TriggerHandler implements JobHandler {
    *
    * @param wakeUp has the runner call {@link #step} soon
    */
-  TriggerHandler(TriggerContext context, Job job, Runnable wakeUp) {
+  TriggerHandler(TriggerContext context, Trigger trigger, Bytes checkpoint, Runnable wakeUp) {
     this.context = context;
-    this.job = job;
     this.wakeUp = wakeUp;
-    trigger = Trigger.of(job);
-    saved = trigger.shardsAt(job.progress());
+    this.trigger = trigger;
+    saved = trigger.shardsAt(checkpoint);
     for (ShardState state : saved) {
       shards.add(new ShardDelivery(context, trigger, shards.size(), state));
+    }
+    List<ShardState> former = context.lastSaved().getOrDefault(trigger.id(), List.of());
+    for (int i = 0; i < former.size(); i++) {
+      shards.get(i).compareWith(former.get(i));
     }
     onWrite =
         () -> {
@@ -63,17 +65,20 @@ final class TriggerHandler implements JobHandler {
 
   @Override
   public Step step() {
-    requireSigned();
+    if (hasSaved) {
+      context.lastSaved().put(trigger.id(), saved);
+    }
     shards.forEach(shard -> shard.send(wakeUp));
     boolean ended = saved.stream().allMatch(shard -> shard.state() == Triggers.State.ENDED);
     boolean mustPoll = !ended && !context.signals().covers(trigger.table());
-    if (written.getAndSet(false) || mustPoll) {
+    if (written.getAndSet(false) || mustPoll || hasNewTimeline()) {
       shards.forEach(ShardDelivery::onWrite);
     }
     advanceShards();
     List<ShardState> states = shards.stream().map(ShardDelivery::state).toList();
     if (!states.equals(saved) || shards.stream().anyMatch(ShardDelivery::isReady)) {
       saved = states;
+      hasSaved = true;
       return new Step.More(ShardState.CHECKPOINT.encode(states));
     }
     declineIfUnreadable();
@@ -98,15 +103,11 @@ final class TriggerHandler implements JobHandler {
     }
   }
 
-  private void requireSigned() {
-    if (!verified) {
-      Optional<String> problem =
-          context.signer().findProblem(Trigger.sensitive(job.id(), job.payload()));
-      if (problem.isPresent()) {
-        throw new JobDeclinedException(problem.get());
-      }
-      verified = true;
-    }
+  private boolean hasNewTimeline() {
+    Set<String> ended = context.host().timelines().superseded(Set.of());
+    return saved.stream()
+        .flatMap(shard -> shard.trail().timeline().stream())
+        .anyMatch(ended::contains);
   }
 
   private void declineIfUnreadable() {

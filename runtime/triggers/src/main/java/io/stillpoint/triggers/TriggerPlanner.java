@@ -49,14 +49,20 @@ record TriggerPlanner(FeatureHost host) {
     if (!definition.deadLetterTable().isEmpty()) {
       checkDeadLetterTable(find(definition.account(), definition.deadLetterTable()), table);
     }
-    Bookmark first =
-        host.readStream(
-            definition.account(),
-            new StreamRef(TableRef.of(host.region(), table), stream.label()),
-            reader -> placeOf(start, reader));
     String id = Trigger.KIND + "-" + UUID.randomUUID().toString().substring(0, 8);
-    return new Trigger(
-        id, definition, table.id(), host.region(), stream.label(), stream.shards(), first);
+    return host.readStream(
+        definition.account(),
+        new StreamRef(TableRef.of(host.region(), table), stream.label()),
+        reader ->
+            new Trigger(
+                id,
+                definition,
+                table.id(),
+                host.region(),
+                stream.label(),
+                stream.shards(),
+                placeOf(start, reader),
+                Optional.ofNullable(host.timelines().current(reader.instance()))));
   }
 
   private Bookmark placeOf(Start start, StreamReader reader) {

@@ -24,13 +24,20 @@ class TriggerGoldenTest {
             "us-east-1",
             "2026-01-01T00:00:00.000",
             2,
-            place),
+            place,
+            Optional.of("t1")),
         Trigger.CODEC);
     Golden.assertSameBytes(
         "trigger-checkpoint.json",
         List.of(
             new ShardState(
-                Triggers.State.RETRYING, place, Golden.day(1), 3, 1, Optional.of("No."))),
+                Triggers.State.RETRYING,
+                place,
+                new Trail(List.of(new Bookmark(1, 2)), Optional.of("t2"), Optional.of("t1")),
+                Golden.day(1),
+                3,
+                1,
+                Optional.of("No."))),
         ShardState.CHECKPOINT);
   }
 }

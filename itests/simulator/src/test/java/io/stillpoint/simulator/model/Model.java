@@ -26,6 +26,19 @@ public final class Model {
 
   public final List<String> activeKeys = new ArrayList<>();
 
+  /** The token of the one operator, if it is known. */
+  public Optional<String> token = Optional.empty();
+
+  /** When each operator's token was revoked. */
+  public final Map<String, Duration> revokedTokens = new LinkedHashMap<>();
+
+  /** The IDs of the triggers that the operator has tried to delete. */
+  public final List<String> abandonedTriggers = new ArrayList<>();
+
+  public final List<DeletedTrigger> deletedTriggers = new ArrayList<>();
+
+  public record DeletedTrigger(String id, String url, Duration time) {}
+
   /** The instance with the metadata store, if that is known. */
   public Optional<Instance> home = Optional.empty();
 

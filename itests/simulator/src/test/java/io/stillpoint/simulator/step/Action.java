@@ -70,6 +70,7 @@ public enum Action implements StepKind {
       on ->
           on.withTable(
               table -> table.has(Setting.STREAM), new TriggerCommands(on, on.target)::replace)),
+  REPLACE_OPERATOR(Actor.OPERATOR, 1, on -> on.servers().replaceOperator()),
   CREATE_KEY(Actor.OPERATOR, 1, on -> on.servers().createKey()),
   REVOKE_KEY(
       Actor.OPERATOR,

@@ -56,8 +56,10 @@ record Audit(Simulation simulation, Site site) {
       Violation.require(result.mismatches() == 0, Rule.INDEX, "A verification found %s", result);
     }
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditKeys);
+    site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditOperators);
     site.deployment.servers().forEach(new ServerCommands(simulation, site)::auditHome);
     new ServerCommands(simulation, site).auditPlugin();
+    new TriggerCommands(simulation, site).auditDeleted();
   }
 
   static List<TableName> listTables(Site site) {

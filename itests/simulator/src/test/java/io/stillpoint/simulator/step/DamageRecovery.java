@@ -137,6 +137,12 @@ final class DamageRecovery {
     model.startedBackups.clear();
     if (mayHaveHitHome()) {
       model.home = Optional.empty();
+    }
+    if (damage instanceof Damage.LostDeployment) {
+      // Only the saved state is left, which can lack the latest changes.
+      model.token = Optional.empty();
+      model.revokedTokens.values().removeIf(revoked -> !hasSettledSince(revoked));
+      model.deletedTriggers.removeIf(deleted -> !hasSettledSince(deleted.time()));
       model.activeKeys.clear();
       model.revokedKeys.values().removeIf(revoked -> !hasSettledSince(revoked));
     }

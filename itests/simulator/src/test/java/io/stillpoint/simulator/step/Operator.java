@@ -109,10 +109,12 @@ final class Operator {
     site.deployment.servers().forEach(this::checkInstances);
     if (!problems.isEmpty()) {
       // An instance that does not serve may hold the best copy of a table.
-      site.deployment.servers().forEach(server -> recover(server, area -> area != Area.TABLES));
+      site.deployment
+          .servers()
+          .forEach(server -> recover(server, area -> area != Area.TABLES && area != Area.TRIGGERS));
     } else {
       site.deployment.servers().forEach(this::checkHealth);
-      recover(site.anyServer(), area -> true);
+      recover(site.anyServer(), area -> area != Area.TRIGGERS);
       list(Migrations.class, Migrations::list).forEach(this::checkMigration);
       list(Triggers.class, Triggers::list).forEach(new TriggerCommands(simulation, site)::attend);
       checkWork();

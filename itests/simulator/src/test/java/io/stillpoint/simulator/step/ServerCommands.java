@@ -10,6 +10,7 @@ import io.stillpoint.engine.admin.DeploymentTarget.Terms;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.request.Caller;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The operator's commands that concern servers, plugins and access keys. */
@@ -198,6 +200,41 @@ record ServerCommands(Simulation simulation, Site site) {
     simulation
         .command("key:revoke " + id, () -> site.call(AccessKeys.class, keys -> keys.revoke(id)))
         .ifSucceeded(key -> site.model.revokedKeys.put(id, simulation.now()));
+  }
+
+  /** Gives the operator a new token in place of the old one. */
+  void replaceOperator() {
+    Optional<String> old = site.model.token;
+    site.model.token = Optional.empty();
+    simulation
+        .command(
+            "operator:revoke ada",
+            () -> site.run(Operators.class, operators -> operators.revoke("ada")))
+        .ifSucceeded(
+            done -> old.ifPresent(token -> site.model.revokedTokens.put(token, simulation.now())));
+    simulation
+        .command(
+            "operator:create ada",
+            () -> site.call(Operators.class, operators -> operators.create("ada", Set.of())))
+        .ifSucceeded(token -> site.model.token = Optional.of(token));
+  }
+
+  void auditOperators(Server server) {
+    Predicate<String> accepted =
+        token ->
+            site.call(
+                    server, Operators.class, operators -> operators.authenticate(token).isPresent())
+                .require();
+    Violation.require(
+        site.model.token.stream().allMatch(accepted),
+        Violation.Rule.EFFECT,
+        "%s refuses the operator",
+        server);
+    Violation.require(
+        site.model.revokedTokens.keySet().stream().noneMatch(accepted),
+        Violation.Rule.EFFECT,
+        "%s accepts a revoked operator",
+        server);
   }
 
   void auditKeys(Server server) {

@@ -1,7 +1,9 @@
 package io.stillpoint.simulator.step;
 
+import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.format.table.StreamDefinition;
 import io.stillpoint.simulator.model.LiveTable;
+import io.stillpoint.simulator.model.Model;
 import io.stillpoint.simulator.model.StreamConsumer;
 import io.stillpoint.simulator.model.TableVersions;
 import io.stillpoint.simulator.model.Violation;
@@ -21,7 +23,7 @@ record TriggerCommands(Simulation simulation, Site site) {
 
   /** Gives a table a trigger in place of the one that it has. */
   void replace(LiveTable table) {
-    table.trigger.ifPresent(old -> simulation.prepare(() -> delete(old.id())));
+    table.trigger.ifPresent(old -> simulation.prepare(() -> delete(old.id(), old.url())));
     var definition =
         new Triggers.Definition(
             table.name.account(),
@@ -45,29 +47,68 @@ record TriggerCommands(Simulation simulation, Site site) {
             : Optional.empty();
   }
 
-  private void delete(String id) {
-    simulation.remedy(
-        "trigger:delete " + id, () -> site.run(Triggers.class, triggers -> triggers.delete(id)));
+  private void delete(String id, String url) {
+    site.model.abandonedTriggers.add(id);
+    simulation
+        .remedy(
+            "trigger:delete " + id, () -> site.run(Triggers.class, triggers -> triggers.delete(id)))
+        .ifSucceeded(
+            done ->
+                site.model.deletedTriggers.add(
+                    new Model.DeletedTrigger(id, url, simulation.now())));
   }
 
   /** Follows the remedy that a trigger names. */
   void attend(Triggers.Summary trigger) {
-    if (trigger.state() == Triggers.State.GAP) {
-      // No audit waits for a trigger that a command with an unknown outcome has left behind.
-      Optional<LiveTable> table = tableOf(trigger);
-      boolean mayHaveExpired =
-          table.isEmpty() && simulation.now().compareTo(StreamDefinition.RETENTION) > 0;
+    String problem = trigger.problem().orElse("");
+    if (problem.contains("trigger:delete")) {
+      delete(trigger.id(), trigger.definition().url());
+    } else if (problem.contains("Run recover")) {
+      RecoverCommand command = new RecoverCommand(simulation, site, site.anyServer());
+      command.findings(Finding.Area.TRIGGERS).stream()
+          .filter(found -> found.subject().endsWith(trigger.id()))
+          .forEach(found -> settle(command, trigger, found));
+    }
+  }
+
+  private void settle(RecoverCommand command, Triggers.Summary trigger, Finding found) {
+    // No audit waits for a trigger that a command with an unknown outcome has left behind.
+    Optional<LiveTable> table = tableOf(trigger);
+    boolean dayHasPassed = simulation.now().compareTo(StreamDefinition.RETENTION) > 0;
+    Finding.Remedy remedy = simulation.pick(found.remedies()).orElseThrow();
+    Violation.require(
+        simulation.damageCount() > 0 || (table.isEmpty() && dayHasPassed),
+        Violation.Rule.STREAM,
+        "Nothing was destroyed, but: %s",
+        found.problem());
+    switch (remedy.name()) {
+      case "acknowledge" -> {}
+      case "skip-gap" -> {
+        Violation.require(
+            dayHasPassed, Violation.Rule.STREAM, "%s has a gap, but nothing has expired", trigger);
+        table.ifPresent(live -> live.trigger = live.trigger.map(this::withoutExpiredChanges));
+      }
+      default -> site.model.abandonedTriggers.add(trigger.id());
+    }
+    command.apply(found, remedy);
+  }
+
+  /** Checks that no deleted trigger is back, and that none has called its function since. */
+  void auditDeleted() {
+    List<Triggers.Summary> listed = site.call(Triggers.class, Triggers::list).require();
+    for (Model.DeletedTrigger deleted : site.model.deletedTriggers) {
       Violation.require(
-          simulation.damageCount() > 0 || mayHaveExpired,
+          listed.stream().noneMatch(each -> each.id().equals(deleted.id())),
+          Violation.Rule.EFFECT,
+          "%s is back",
+          deleted);
+      Duration lastCall = site.deployment.functions().lastCallOf(deleted.url());
+      Violation.require(
+          !simulation.hasSettledBetween(deleted.time(), lastCall),
           Violation.Rule.STREAM,
-          "%s has a gap without damage",
-          trigger);
-      simulation.remedy(
-          "trigger:accept " + trigger.id(),
-          () -> site.run(Triggers.class, triggers -> triggers.acceptGap(trigger.id())));
-      table.ifPresent(live -> live.trigger = live.trigger.map(this::withoutExpiredChanges));
-    } else if (trigger.problem().orElse("").contains("trigger:delete")) {
-      delete(trigger.id());
+          "%s has called its function at %s",
+          deleted,
+          lastCall);
     }
   }
 
@@ -100,9 +141,8 @@ record TriggerCommands(Simulation simulation, Site site) {
         return;
       } catch (Violation incomplete) {
         List<Triggers.Summary> listed = site.call(Triggers.class, Triggers::list).require();
-        // Damage can take the trigger or its stream.
-        if (simulation.damageCount() > 0
-            && listed.stream().noneMatch(each -> each.id().equals(trigger.id()))) {
+        // Damage can take the stream. The operator is then told, and gives up the trigger.
+        if (simulation.damageCount() > 0 && site.model.abandonedTriggers.contains(trigger.id())) {
           return;
         } else if (simulation.now().compareTo(end) > 0) {
           throw incomplete;

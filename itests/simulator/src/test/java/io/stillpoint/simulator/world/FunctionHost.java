@@ -26,6 +26,8 @@ public final class FunctionHost implements FunctionTransport {
   /** By URL and sequence number. */
   private final Map<String, Map<String, JsonNode>> processed = new HashMap<>();
 
+  private final Map<String, Duration> lastCalls = new HashMap<>();
+
   private Duration outageEnd = Duration.ZERO;
 
   public void stopFor(Duration time) {
@@ -37,8 +39,13 @@ public final class FunctionHost implements FunctionTransport {
     return processed.getOrDefault(url, Map.of()).values();
   }
 
+  public Duration lastCallOf(String url) {
+    return lastCalls.getOrDefault(url, Duration.ZERO);
+  }
+
   @Override
   public Reply post(Triggers.Definition target, Bytes event) throws IOException {
+    lastCalls.put(target.url(), kernel.elapsed());
     kernel.sleep(Duration.ofMillis(kernel.random().nextInt(200)));
     if (kernel.elapsed().compareTo(outageEnd) < 0) {
       throw new IOException("no connection");

@@ -273,18 +273,19 @@ class RolloutIT {
     String rows = " FROM stillpoint.revisions WHERE collection IN ('deployment', 'signature');";
     TestServer.execute(deployment.home, "CREATE TABLE stolen AS SELECT *" + rows);
     succeeds(deployment.local(0, "operator:revoke eve"));
+    for (ServerProcess server : deployment.servers) {
+      server.stop();
+    }
     TestServer.execute(
         deployment.home, "DELETE" + rows + "INSERT INTO stillpoint.revisions SELECT * FROM stolen");
-    deployment.servers.get(0).kill();
     deployment.servers.get(0).start();
     fails(deployment.remote(0, token, "table:list"), "revoked");
     assertAudited(0, "deployment.*denied.*restored or altered");
+    deployment.servers.get(1).start();
     // Without its copy, a server knows as little as a new one.
-    deployment.servers.get(2).stop();
-    Files.delete(deployment.data(2).resolve("data/deployment/record.json"));
+    Files.delete(deployment.data(2).resolve("data/state.json"));
     deployment.servers.get(2).start();
     fails(deployment.remote(2, token, "table:list"), "revoked");
-    succeeds(deployment.local(0, "deployment:repair"));
 
     String forged =
         "replace(replace(convert_from(value, 'UTF8'), '\"revision\":', '\"revision\":9'), '\"ada\"', '\"mallory\"')";
@@ -292,10 +293,10 @@ class RolloutIT {
         deployment.home,
         "UPDATE stillpoint.revisions SET value = convert_to("
             + forged
-            + ", 'UTF8') WHERE collection = 'deployment'");
+            + ", 'UTF8') WHERE collection = 'deployment' AND key = 'record'");
     assertFalse(succeeds(deployment.local(1, "operator:list")).contains("mallory"));
     assertAudited(1, "deployment.*denied.*after it was signed");
-    succeeds(deployment.local(0, "deployment:repair"));
+    succeeds(deployment.local(0, "recover --yes --choose record/stored=overwrite"));
     awaitHealthy();
   }
 

@@ -35,6 +35,7 @@ final class TestDeployment implements AutoCloseable {
   final String vendorDatabase = TestServer.createDatabase();
   final List<ServerProcess> servers = new ArrayList<>();
 
+  private final String homeBackup = TestServer.createDatabase();
   private final List<Integer> adminPorts = new ArrayList<>();
   private final Path folder;
   private final HttpServer repository;
@@ -104,6 +105,26 @@ final class TestDeployment implements AutoCloseable {
         + TestServer.port()
         + " sslMode=disable password=file:"
         + folder.resolve("password");
+  }
+
+  /** Copies the home's database while the servers are stopped. */
+  void backUpHome() throws Exception {
+    copyDatabase(home, homeBackup);
+  }
+
+  void restoreHome() throws Exception {
+    copyDatabase(homeBackup, home);
+  }
+
+  private void copyDatabase(String from, String to) throws Exception {
+    for (ServerProcess server : servers) {
+      server.stop();
+    }
+    TestServer.dropDatabase(to);
+    TestServer.execute("postgres", "CREATE DATABASE " + to + " TEMPLATE " + from);
+    for (ServerProcess server : servers) {
+      server.start();
+    }
   }
 
   Path data(int server) {
@@ -191,6 +212,7 @@ final class TestDeployment implements AutoCloseable {
     servers.forEach(ServerProcess::close);
     repository.stop(0);
     TestServer.dropDatabase(home);
+    TestServer.dropDatabase(homeBackup);
     TestServer.dropDatabase(vendorDatabase);
   }
 }

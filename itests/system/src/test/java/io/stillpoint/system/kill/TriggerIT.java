@@ -2,8 +2,10 @@ package io.stillpoint.system.kill;
 
 import static io.stillpoint.system.kill.Workloads.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stillpoint.fixtures.postgres.ReplicatedPair;
 import io.stillpoint.fixtures.postgres.TestServer;
 import io.stillpoint.system.AdminClient;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
@@ -25,16 +28,19 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 class TriggerIT {
   @TempDir Path folder;
   private TestFunction function;
+  private TestFunction second;
   private long written;
 
   @BeforeEach
   void startFunction() throws IOException {
     function = new TestFunction();
+    second = new TestFunction();
   }
 
   @AfterEach
   void stopFunction() {
     function.close();
+    second.close();
   }
 
   @Test
@@ -119,12 +125,90 @@ class TriggerIT {
       server.stop();
       TestServer.execute(
           deployment.home,
-          "UPDATE stillpoint.jobs SET payload = convert_to(replace(convert_from(payload, 'UTF8'), '127.0.0.1', 'localhost'), 'UTF8') WHERE queue = 'trigger'");
+          "UPDATE stillpoint.revisions SET value = convert_to(replace(convert_from(value, 'UTF8'), '"
+              + function.url()
+              + "', '"
+              + second.url()
+              + "'), 'UTF8') WHERE collection = 'deployment' AND key = 'record'");
       server.start();
       write(server, 1);
-      await("the refusal", () -> server.command("trigger:list").contains("after it was signed"));
-      assertEquals(List.of(), function.processed);
+      await("the refusal", () -> server.shell("health:check").contains("after it was signed"));
+      awaitAll();
+      assertEquals(List.of(), second.processed);
     }
+  }
+
+  @Test
+  @Tag("OPS-22")
+  void restoredHomeNeitherRevivesDeletedTriggerNorLosesNewOne() throws Exception {
+    try (TestDeployment deployment = new TestDeployment(folder)) {
+      ServerProcess server = deployment.join();
+      createTable(server, "Orders");
+      server.command(
+          "instance:add other --backend postgres user=postgres database="
+              + deployment.vendorDatabase
+              + " "
+              + deployment.vendorAccess());
+      server.command("swap:start Orders --to other");
+      server.command("swap:status Orders --wait");
+      server.command("swap:finish Orders");
+      server.command("trigger:create Orders --url " + second.url());
+      deployment.backUpHome();
+      server.command("trigger:delete Orders");
+      create(server, "");
+      function.down = true;
+      write(server, 2);
+
+      deployment.restoreHome();
+      function.down = false;
+      write(server, 2);
+
+      awaitAll();
+      assertEquals(List.of(), second.processed);
+    }
+  }
+
+  @Test
+  @Tag("OPS-22")
+  @Tag("failover")
+  void continuesAfterAsynchronousFailoverAndReportsItUntilRecover() throws Exception {
+    try (ReplicatedPair pair = ReplicatedPair.startSynchronous();
+        ServerProcess server = ServerProcess.start(folder.resolve("server"), homeOn(pair))) {
+      createTable(server, "Orders");
+      create(server, "");
+      pair.stopReplication();
+      write(server, 9);
+      awaitAll();
+
+      pair.primary().crash();
+      pair.promote();
+      try (DynamoDbClient sdk = Workloads.connect(server)) {
+        for (int i = 0; i < 12; i++) {
+          long value = ++written;
+          await("a write", () -> tryWrite(sdk, value));
+        }
+      }
+
+      awaitAll();
+      await("the report", () -> server.shell("health:check").contains("writes that are gone"));
+      server.command("recover --yes");
+      assertFalse(server.command("trigger:list").contains("writes that are gone"));
+    }
+  }
+
+  private static Map<String, List<String>> homeOn(ReplicatedPair pair) {
+    String ports = pair.primary().port() + "," + pair.standby().port();
+    return Map.of(
+        "io.stillpoint.postgres-main.cfg",
+        List.of(
+            "instance=main",
+            "host=localhost,localhost",
+            "port=" + ports,
+            "database=postgres",
+            "user=postgres",
+            "sslMode=disable"),
+        "stillpoint.cfg",
+        List.of("home=main", "default=main"));
   }
 
   private void createTable(ServerProcess server, String name) throws Exception {
@@ -149,14 +233,23 @@ class TriggerIT {
   private void write(ServerProcess server, int times) {
     try (DynamoDbClient sdk = Workloads.connect(server)) {
       for (int i = 0; i < times; i++) {
-        var item =
-            Map.of(
-                "id",
-                AttributeValue.fromS("a"),
-                "n",
-                AttributeValue.fromN(Long.toString(++written)));
-        sdk.putItem(put -> put.tableName("Orders").item(item));
+        put(sdk, ++written);
       }
+    }
+  }
+
+  private static void put(DynamoDbClient sdk, long value) {
+    var item =
+        Map.of("id", AttributeValue.fromS("a"), "n", AttributeValue.fromN(Long.toString(value)));
+    sdk.putItem(put -> put.tableName("Orders").item(item));
+  }
+
+  private static boolean tryWrite(DynamoDbClient sdk, long value) {
+    try {
+      put(sdk, value);
+      return true;
+    } catch (SdkException e) {
+      return false;
     }
   }
 

@@ -311,6 +311,10 @@ public final class KeyRing {
       throw ServiceException.validation(
           "Another server changed the key '" + key.name() + "'. Check key:list and try again.");
     }
+    if (!key.isRevoked()) {
+      // The next read may already find a restored database. It also reports a failure here.
+      remember(List.of(key));
+    }
     try {
       load(deadline);
     } catch (ServiceException | StorageException e) {
@@ -401,15 +405,20 @@ public final class KeyRing {
   /** Notes the keys in the local state, and returns those that it has and the store lacks. */
   private List<StoredKey> compareWithSeen(
       List<StoredKey> stored, Map<String, Credential> usable, List<String> problems) {
-    try {
-      seen.update(
-          usable.values().stream().filter(Credential::isDecrypted).map(Credential::key).toList(),
-          revoked());
-    } catch (AdminException e) {
-      problems.add(Throwables.message(e));
-    }
+    remember(usable.values().stream().filter(Credential::isDecrypted).map(Credential::key).toList())
+        .ifPresent(problems::add);
     Set<String> ids = stored.stream().map(StoredKey::id).collect(Collectors.toSet());
     return seen.active().stream().filter(key -> !ids.contains(key.id())).toList();
+  }
+
+  /** Notes keys in the local state, and returns why it could not be saved. */
+  private Optional<String> remember(List<StoredKey> genuine) {
+    try {
+      seen.update(genuine, revoked());
+      return Optional.empty();
+    } catch (AdminException e) {
+      return Optional.of(Throwables.message(e));
+    }
   }
 
   /** Stores a lost key again, unless it is back or revoked. Fails if another key has its name. */

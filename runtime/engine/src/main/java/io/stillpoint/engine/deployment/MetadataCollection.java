@@ -59,7 +59,10 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
       progress(
           Kind.ROWS, "receipt", "A receipt counts only for the turn that the signed record names.");
   public static final MetadataCollection TRIGGER_GAPS =
-      progress(Kind.ROWS, "trigger-gap", "A gap whose acceptance is lost is reported again.");
+      progress(
+          Kind.ROWS,
+          "trigger-gap",
+          "A gap or rollback whose acknowledgment is lost is reported again.");
   public static final MetadataCollection DELETED_STREAMS =
       progress(
           Kind.ROWS,

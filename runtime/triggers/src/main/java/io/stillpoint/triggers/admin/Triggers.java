@@ -56,8 +56,7 @@ public interface Triggers {
     FOLLOWING,
     RETRYING,
     /**
-     * Records have expired or were rolled back. Nothing is delivered until {@link
-     * Triggers#acceptGap}.
+     * Records have expired. Nothing is delivered until an operator skips them with {@code recover}.
      */
     GAP;
 
@@ -91,7 +90,4 @@ public interface Triggers {
 
   /** Ends a trigger. An event that is on its way may still arrive. */
   void delete(String id);
-
-  /** Lets the shards that have stopped at a gap continue with their oldest records. */
-  void acceptGap(String id);
 }

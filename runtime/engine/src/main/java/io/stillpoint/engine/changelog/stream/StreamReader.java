@@ -303,6 +303,22 @@ public final class StreamReader {
     return read(iteratorAt(new Shard(stream, shard), from), limit, memory);
   }
 
+  /** Returns the instance that holds the stream. */
+  public String instance() {
+    return log.table().instance();
+  }
+
+  /** Returns whether a place lies before the oldest record. */
+  public boolean isTrimmed(Bookmark place) {
+    return Chunk.numberAt(place.position()) < span().start();
+  }
+
+  /** Returns whether a rollback has taken records before a place. A trimmed place cannot tell. */
+  public boolean isRolledBack(Bookmark place) {
+    return !isTrimmed(place)
+        && !(isBeforeEnd(place) ? bookmarkAt(place.position()).equals(place) : isEnd(place));
+  }
+
   private boolean isBeforeEnd(Bookmark place) {
     return Chunk.numberAt(place.position()) < endChunk();
   }

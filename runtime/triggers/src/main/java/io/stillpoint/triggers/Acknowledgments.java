@@ -1,5 +1,6 @@
 package io.stillpoint.triggers;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.codec.RecordCodec;
@@ -7,23 +8,31 @@ import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
 
 /**
- * The last place in each shard at which an operator has accepted a gap. Methods fail as {@link
- * Metadata} does.
+ * What an operator has settled for a trigger: the last gap of each shard, and the rollbacks.
+ * Methods fail as {@link Metadata} does.
  */
-record AcceptedGaps(Metadata metadata, String trigger) {
+record Acknowledgments(Metadata metadata, String trigger) {
   private static final MetadataCollection COLLECTION = MetadataCollection.TRIGGER_GAPS;
   private static final RecordCodec<Bookmark> CODEC =
-      RecordCodec.json("accepted gap", ShardState.BOOKMARK);
+      RecordCodec.json("accepted gap", Trail.BOOKMARK);
 
-  void accept(int shard, Bookmark place) {
+  void addGap(int shard, Bookmark place) {
     metadata.put(COLLECTION, trigger + "/" + shard, CODEC.encode(place));
   }
 
-  boolean contains(int shard, Bookmark place) {
+  boolean hasGap(int shard, Bookmark place) {
     return metadata
         .get(COLLECTION, trigger + "/" + shard)
         .filter(row -> CODEC.decode(row.value()).equals(place))
         .isPresent();
+  }
+
+  void addRollback(String rollback) {
+    metadata.add(COLLECTION, trigger + "/rollback/" + rollback, Bytes.utf8("{}"));
+  }
+
+  boolean hasRollback(String rollback) {
+    return metadata.get(COLLECTION, trigger + "/rollback/" + rollback).isPresent();
   }
 
   void clear() {
