@@ -13,6 +13,7 @@ import io.stillpoint.engine.admin.Jobs;
 import io.stillpoint.engine.admin.Operators;
 import io.stillpoint.engine.admin.Servers;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.request.Caller;
 import io.stillpoint.engine.request.Envelope;
 import io.stillpoint.engine.request.Request;
@@ -75,6 +76,23 @@ record ServerCommands(Simulation simulation, Site site) {
         "The replacement of %s lists %s",
         id,
         others);
+    requireRolloutsEnd();
+    rollOut();
+    requireRolloutsEnd();
+    Violation.require(
+        site.call(Metadata.class, rows -> rows.get(MetadataCollection.RECEIPT, id))
+            .require()
+            .isEmpty(),
+        Violation.Rule.EFFECT,
+        "The receipt of the replaced %s remains",
+        id);
+  }
+
+  private void requireRolloutsEnd() {
+    simulation.sleep(Duration.ofSeconds(10));
+    Reply<?> reply = site.call(Deployment.class, Deployment::readForChange);
+    Violation.require(
+        reply.succeeded(), Violation.Rule.EFFECT, "A replaced server holds up changes: %s", reply);
   }
 
   /** Tries to dismiss a server that runs or is only paused, at times during a rollout. */
