@@ -16,6 +16,10 @@ final class EnvironmentOptions {
   private static final List<String> START_OPTIONS =
       List.of("port", "host", "admin-port", "admin-host", "log-format", "start-timeout", "seed");
 
+  /** A server in memory ignores these, as it does the data folder. */
+  private static final List<String> DEPLOYMENT_OPTIONS =
+      List.of("database", "database-password", "master-key");
+
   private EnvironmentOptions() {}
 
   /**
@@ -32,6 +36,9 @@ final class EnvironmentOptions {
         new ArrayList<>(explicit.verb() == Invocation.Verb.START ? START_OPTIONS : List.of());
     if (!explicit.inMemory()) {
       options.add("data");
+      if (explicit.verb() == Invocation.Verb.START) {
+        options.addAll(DEPLOYMENT_OPTIONS);
+      }
     }
     List<String> variables = new ArrayList<>();
     List<String> combined = new ArrayList<>(List.of(args));
@@ -44,8 +51,20 @@ final class EnvironmentOptions {
         combined.add(0, "--" + option + "=" + value);
       }
     }
+    Invocation invocation = variables.isEmpty() ? explicit : parseCombined(combined, variables);
+    if (invocation.deployment().database().isEmpty()
+        && combined.stream().anyMatch(arg -> arg.startsWith(DeploymentOptions.PASSWORD))) {
+      // The server would otherwise put the tables in SQLite.
+      throw LaunchException.usage(
+          "A database's password is given, but neither --database nor STILLPOINT_DATABASE.");
+    }
+    return invocation;
+  }
+
+  private static Invocation parseCombined(List<String> combined, List<String> variables)
+      throws LaunchException {
     try {
-      return variables.isEmpty() ? explicit : Invocation.parse(combined.toArray(String[]::new));
+      return Invocation.parse(combined.toArray(String[]::new));
     } catch (LaunchException e) {
       throw new LaunchException(
           e.status(),

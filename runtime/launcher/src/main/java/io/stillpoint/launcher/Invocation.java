@@ -40,6 +40,7 @@ record Invocation(
     Optional<String> corsOrigins,
     Optional<Duration> startTimeout,
     MonitoringOptions monitoring,
+    DeploymentOptions deployment,
     String command) {
   static final String DEFAULT_DATA = "stillpoint-data";
 
@@ -78,6 +79,7 @@ record Invocation(
     List<String> words = exec ? rest.subList(1, rest.size()) : rest;
     if (words.isEmpty()
         || words.get(0).startsWith("-")
+        || words.get(0).matches("[\\w+:]+://.*")
         || !(exec || words.get(0).contains(":") || UNSCOPED_COMMANDS.contains(words.get(0)))) {
       return LauncherOptions.parse(args);
     }
@@ -95,13 +97,15 @@ record Invocation(
         Optional.empty(),
         Optional.empty(),
         MonitoringOptions.NONE,
+        DeploymentOptions.NONE,
         commandLine(words));
   }
 
   /**
    * A single argument is a complete command line. Several were already split by the user's shell.
    */
-  static String commandLine(List<String> words) {
+  static String commandLine(List<String> words) throws LaunchException {
+    DeploymentOptions.requireAbsent(words);
     return words.size() == 1
         ? words.get(0)
         : words.stream().map(GogoSyntax::quote).collect(Collectors.joining(" "));

@@ -7,6 +7,7 @@ import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.server.config.Suggestions;
 import io.stillpoint.server.config.SuppliedKey;
+import io.stillpoint.support.concurrent.Failures;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +47,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     footerHeading = "%nExamples:%n",
     footer = {
       "  bin/stillpoint --port 8001",
+      "  bin/stillpoint --database postgres://app@db/tables --database-password env:DB_PASSWORD",
       "  bin/stillpoint --dev --seed examples/cities/seed",
       "  bin/stillpoint exec help    (lists the commands of a running server)",
       "  bin/stillpoint table:describe Music --json"
@@ -61,6 +63,24 @@ final class LauncherOptions {
       paramLabel = "DIR",
       description = "Data folder, created if missing (default: ./" + Invocation.DEFAULT_DATA + ").")
   @Nullable Path data;
+
+  @Option(
+      names = DeploymentOptions.DATABASE,
+      paramLabel = "URL",
+      description = "Use a postgres://, mongodb:// or cassandra:// database, not SQLite.")
+  @Nullable String database;
+
+  @Option(
+      names = DeploymentOptions.PASSWORD,
+      paramLabel = "REF",
+      description = "The database's password, as file:PATH or env:NAME.")
+  @Nullable String databasePassword;
+
+  @Option(
+      names = DeploymentOptions.MASTER_KEY,
+      paramLabel = "REF",
+      description = "The key that all servers of a database share, as file:PATH or env:NAME.")
+  @Nullable String masterKey;
 
   @Option(names = "--in-memory", description = "Keep tables in memory; they are lost on exit.")
   boolean inMemory;
@@ -145,6 +165,15 @@ final class LauncherOptions {
 
   /** Parses a command line that is not a valid shell command; see {@link Invocation#parse}. */
   static Invocation parse(String... args) throws LaunchException {
+    try {
+      return parseUnredacted(args);
+    } catch (LaunchException e) {
+      throw new LaunchException(
+          e.status(), DeploymentOptions.redact(Failures.message(e), List.of(args)));
+    }
+  }
+
+  private static Invocation parseUnredacted(String... args) throws LaunchException {
     LauncherOptions options = new LauncherOptions();
     CommandLine parser = new CommandLine(options);
     try {
@@ -153,15 +182,20 @@ final class LauncherOptions {
           .setOverwrittenOptionsAllowed(true)
           .parseArgs(DynamoDbLocalFlags.translate(args));
     } catch (UnmatchedArgumentException e) {
+      // Without its value, which may be a secret.
+      String unknown = e.getUnmatched().get(0).split("=", 2)[0];
       Optional<String> suggestion =
-          Suggestions.forOption(
-              e.getUnmatched().get(0), parser.getCommandSpec().optionsMap().keySet());
-      throw usage(e.getMessage() + "." + suggestion.map(" "::concat).orElse(""));
+          Suggestions.forOption(unknown, parser.getCommandSpec().optionsMap().keySet());
+      throw usage("Unknown option: '" + unknown + "'." + suggestion.map(" "::concat).orElse(""));
     } catch (ParameterException e) {
       throw usage(e.getMessage() + ".");
     }
+    Verb verb = options.validatedVerb();
+    if (verb == Verb.STOP || verb == Verb.SHELL) {
+      DeploymentOptions.requireAbsent(List.of(args));
+    }
     return new Invocation(
-        options.validatedVerb(),
+        verb,
         Optional.ofNullable(options.data),
         options.inMemory || options.dev,
         options.instantTables || options.dev,
@@ -176,6 +210,7 @@ final class LauncherOptions {
             .filter(seconds -> seconds > 0)
             .map(Duration::ofSeconds),
         options.monitoring(),
+        DeploymentOptions.parse(options.database, options.databasePassword, options.masterKey),
         "");
   }
 
@@ -190,6 +225,9 @@ final class LauncherOptions {
     }
     if (version) {
       return Verb.VERSION;
+    }
+    if (name.contains("://")) {
+      throw usage("Put --database before the URL of a database, or --url before that of a server.");
     }
     if (!name.equals("start") && (inMemory || port != null || host != null)) {
       throw usage("--in-memory, --port and --host apply only to start.");
@@ -230,6 +268,9 @@ final class LauncherOptions {
   private void checkDevelopment(boolean starting) throws LaunchException {
     if (!starting && (dev || seed != null || cors != null)) {
       throw usage("--dev, --seed and --cors apply only to start.");
+    } else if ((dev || inMemory) && database != null) {
+      throw usage(
+          "--dev and --in-memory keep tables in memory, and cannot be combined with --database.");
     } else if (dev && data != null) {
       throw usage(
           "--dev keeps tables in memory, and never opens a data folder or its access keys. To keep tables, use --data with --instant-tables.");
