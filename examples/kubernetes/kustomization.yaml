@@ -6,9 +6,3 @@ images:
   - name: stillpoint
     newName: registry.example.com/stillpoint
     newTag: "0.1.0"
-# The ConfigMap's name includes a hash of these files, so a change restarts the servers one at a time.
-configMapGenerator:
-  - name: stillpoint-etc
-    files:
-      - etc/stillpoint.cfg
-      - etc/io.stillpoint.postgres-main.cfg

@@ -44,7 +44,9 @@ spec:
           image: stillpoint
           args: [--log-format, json]
           env:
-            - {name: DB_HOST, value: postgres}
+            - {name: STILLPOINT_DATABASE, value: "postgres://stillpoint@postgres/tables"}
+            - {name: STILLPOINT_DATABASE_PASSWORD, value: "file:/etc/stillpoint/db-password"}
+            - {name: STILLPOINT_MASTER_KEY, value: "file:/etc/stillpoint/master-key"}
             - {name: STILLPOINT_ACCESS_KEY_ID_FILE, value: /etc/stillpoint/access-key-id}
             - {name: STILLPOINT_SECRET_ACCESS_KEY_FILE, value: /etc/stillpoint/secret-access-key}
           ports:
@@ -76,12 +78,9 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/stillpoint, subPath: server}
-            - {name: etc, mountPath: /var/lib/stillpoint/etc, readOnly: true}
             - {name: secrets, mountPath: /etc/stillpoint, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        - name: etc
-          configMap: {name: stillpoint-etc}
         - name: secrets
           secret: {secretName: stillpoint, defaultMode: 0440}
         - name: tmp

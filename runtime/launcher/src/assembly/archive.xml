@@ -35,7 +35,6 @@
         <include>examples/kcl/Replicator.java</include>
         <include>examples/kcl/pom.xml</include>
         <include>examples/kubernetes/*.yaml</include>
-        <include>examples/kubernetes/etc/*.cfg</include>
         <include>examples/lambda/*.js</include>
         <include>examples/lambda/package.json</include>
         <include>examples/opentofu/main.tf</include>

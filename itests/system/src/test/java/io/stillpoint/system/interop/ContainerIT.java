@@ -35,11 +35,14 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 class ContainerIT {
   private static final String SECRET = "a-supplied-secret-key";
 
-  /** Creates the Kubernetes example's volumes with the owners, modes and links of the kubelet's. */
+  /**
+   * Creates the Kubernetes example's volumes and a ConfigMap, with the owners, modes and links of
+   * the kubelet's.
+   */
   private static final String VOLUMES =
       """
       mkdir -p a b c etc/..1 secrets
-      cp "$root"/examples/kubernetes/etc/* etc/..1
+      echo slowRequestMillis=5000 > etc/..1/stillpoint.cfg
       ln -s ..1 etc/..data
       for file in etc/..1/*; do ln -s ..data/${file##*/} etc; done
       echo APP > secrets/access-key-id
@@ -175,7 +178,9 @@ class ContainerIT {
         """
         --user %d:10001 -v %s/%s:/var/lib/stillpoint
         -v %2$s/etc:/var/lib/stillpoint/etc:ro -v %2$s/secrets:/etc/stillpoint:ro
-        -e DB_HOST=127.0.0.1 -e DB_PORT=%d -e DB_NAME=%s -e DB_USER=postgres
+        -e STILLPOINT_DATABASE=postgres://postgres@127.0.0.1:%d/%s
+        -e STILLPOINT_DATABASE_PASSWORD=file:/etc/stillpoint/db-password
+        -e STILLPOINT_MASTER_KEY=file:/etc/stillpoint/master-key
         -e STILLPOINT_ACCESS_KEY_ID_FILE=/etc/stillpoint/access-key-id
         -e STILLPOINT_SECRET_ACCESS_KEY_FILE=/etc/stillpoint/secret-access-key
         """

@@ -3,6 +3,7 @@ package io.stillpoint.system.interop;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.fixtures.postgres.Ports;
+import io.stillpoint.fixtures.postgres.TestServer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,13 +29,16 @@ class ProductionGuideIT {
       }
     }
     String port = Integer.toString(Ports.free());
+    String database = TestServer.createDatabase();
     String script =
         Pattern.compile("(?s)```sh\n(.*?)```")
             .matcher(Files.readString(ROOT.resolve("docs/operating/production.md")))
             .results()
             .map(block -> block.group(1))
             .collect(Collectors.joining())
-            .replace("8000", port)
+            .replace(":8000", ":" + port)
+            .replaceAll("\\b8001", Integer.toString(Ports.free()))
+            .replace("app@db/tables", "postgres@127.0.0.1:" + TestServer.port() + "/" + database)
             .replace("0.0.0.0", "127.0.0.1");
     Path output = folder.resolve("output");
     ProcessBuilder builder =
@@ -44,6 +48,7 @@ class ProductionGuideIT {
             .redirectOutput(output.toFile());
     builder.environment().put("STILLPOINT_PORT", port);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("DB_PASSWORD", "unused");
     Process shell = builder.start();
     try {
       boolean succeeded = shell.waitFor(3, TimeUnit.MINUTES) && shell.exitValue() == 0;
@@ -52,6 +57,7 @@ class ProductionGuideIT {
     } finally {
       shell.descendants().forEach(ProcessHandle::destroyForcibly);
       shell.destroyForcibly();
+      TestServer.dropDatabase(database);
     }
   }
 }

@@ -2,7 +2,6 @@ package io.stillpoint.launcher.database;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stillpoint.support.config.Setting;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
