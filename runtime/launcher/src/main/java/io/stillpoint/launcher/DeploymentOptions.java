@@ -3,11 +3,17 @@ package io.stillpoint.launcher;
 import static io.stillpoint.launcher.error.LaunchException.usage;
 
 import io.stillpoint.launcher.database.HomeDatabase;
+import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
+import io.stillpoint.plugins.Owner;
+import io.stillpoint.plugins.config.Definition;
+import io.stillpoint.server.config.ServerKeys;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +60,41 @@ record DeploymentOptions(Optional<HomeDatabase> database, Optional<SecretReferen
     }
   }
 
+  /** Returns what the options add to the server's configuration. */
+  List<Definition> definitions() {
+    List<Definition> definitions = new ArrayList<>();
+    database.ifPresent(
+        home -> {
+          definitions.add(
+              Definition.ofInstance(
+                  Owner.option(DATABASE), home.pid(), home.name(), home.settings()));
+          definitions.add(serverSetting(DATABASE, ServerKeys.HOME.key(), home.name()));
+        });
+    masterKey.ifPresent(
+        key ->
+            definitions.add(
+                serverSetting(MASTER_KEY, ServerKeys.MASTER_KEY.key(), key.toString())));
+    return definitions;
+  }
+
+  private static Definition serverSetting(String option, String key, String value) {
+    return Definition.ofSettings(Owner.option(option), ServerKeys.PID, Map.of(key, value));
+  }
+
+  /** Returns the name of the home instance, given the settings in {@code etc/stillpoint.cfg}. */
+  String home(Map<String, String> fileSettings) throws LaunchException {
+    if (database.isPresent() && fileSettings.containsKey(ServerKeys.HOME.key())) {
+      throw new LaunchException(
+          ExitStatus.STORAGE,
+          "both --database and etc/stillpoint.cfg set the home. Use only one, or a new data folder."
+              + " To take this folder's tables to the database, start without --database, and use"
+              + " instance:add, home:move and swap:start.");
+    }
+    return database.map(HomeDatabase::name).orElse(ServerKeys.home(fileSettings));
+  }
+
   /** Returns whether an argument is one of these options, with or without its value. */
-  static boolean isOption(String argument) {
+  private static boolean isOption(String argument) {
     return List.of(DATABASE, PASSWORD, MASTER_KEY).contains(argument.split("=", 2)[0]);
   }
 

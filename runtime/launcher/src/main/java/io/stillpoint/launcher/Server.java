@@ -12,6 +12,7 @@ import io.stillpoint.launcher.framework.StartupPlugins;
 import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
+import io.stillpoint.plugins.config.ServerOptions;
 import io.stillpoint.server.config.Development;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,9 +56,7 @@ final class Server {
    * @throws LaunchException if startup fails
    */
   int run(Consumer<String> onReady) throws LaunchException {
-    return run(
-        invocation.inMemory() ? DataFolder.temporary() : DataFolder.open(invocation.dataFolder()),
-        (address, context) -> onReady.accept(address));
+    return run(openFolder(), (address, context) -> onReady.accept(address));
   }
 
   /** Runs on an open folder, and closes it. The callback also gets the system bundle's context. */
@@ -66,7 +65,7 @@ final class Server {
     ShutdownHook onSignal = null;
     try {
       log.startAudit(DefaultFiles.settings(folder.etc()));
-      String home = DefaultFiles.home(folder.etc());
+      String home = invocation.deployment().home(DefaultFiles.settings(folder.etc()));
       if (invocation.pin().isPresent()) {
         new StartupPlugins(Distribution.find(), folder).pin(invocation.pin().get());
       }
@@ -113,6 +112,15 @@ final class Server {
     }
   }
 
+  private DataFolder openFolder() throws LaunchException {
+    if (invocation.inMemory()) {
+      return DataFolder.temporary();
+    }
+    return invocation.deployment().database().isPresent()
+        ? DataFolder.openWithoutDefaults(invocation.dataFolder())
+        : DataFolder.open(invocation.dataFolder());
+  }
+
   /** Appends the log location and, after a timeout, the first logged error. */
   private static LaunchException withDiagnostics(
       LaunchException e, DataFolder folder, ServerLog log) {
@@ -130,7 +138,8 @@ final class Server {
   }
 
   private Map<String, String> frameworkProperties() {
-    Map<String, String> settings = new HashMap<>();
+    Map<String, String> settings =
+        new HashMap<>(ServerOptions.toProperties(invocation.deployment().definitions()));
     invocation
         .port()
         .ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));

@@ -134,7 +134,7 @@ class GenericHomeIT {
     }
   }
 
-  private static void createTable(ServerProcess server, String name) {
+  static void createTable(ServerProcess server, String name) {
     try (DynamoDbClient client = Workloads.connect(server)) {
       client.createTable(
           t ->
@@ -152,7 +152,7 @@ class GenericHomeIT {
     }
   }
 
-  private static void assertTables(ServerProcess server, List<String> names) {
+  static void assertTables(ServerProcess server, List<String> names) {
     try (DynamoDbClient client = Workloads.connect(server)) {
       assertEquals(names, client.listTables().tableNames());
       for (String name : names) {

@@ -32,6 +32,16 @@ public final class DataFolder implements AutoCloseable {
   private static final List<String> SUBFOLDERS =
       List.of("data", "etc", "deploy", "run", "log", "cache");
 
+  /** What defines the home instance. */
+  private enum Home {
+    /** The files in {@code etc/}, which by default define a SQLite database. */
+    FILES,
+    /** {@code --database}, which needs no files. */
+    OPTION,
+    /** The default files of a temporary folder. */
+    MEMORY
+  }
+
   private final Path root;
   private final FolderLock lock;
 
@@ -51,8 +61,12 @@ public final class DataFolder implements AutoCloseable {
    * @throws LaunchException if the folder is unusable or locked by another server
    */
   public static DataFolder open(Path folder) throws LaunchException {
+    return open(folder, Home.FILES);
+  }
+
+  private static DataFolder open(Path folder, Home home) throws LaunchException {
     try {
-      return open(createRoot(folder), folder, false);
+      return open(createRoot(folder), folder, home);
     } catch (IOException e) {
       throw unusable(folder, e);
     }
@@ -74,10 +88,10 @@ public final class DataFolder implements AutoCloseable {
 
   /** Takes over an existing folder for an in-memory server. {@link #close} deletes it. */
   public static DataFolder temporary(Path folder) throws IOException, LaunchException {
-    return open(folder.toRealPath(), folder, true);
+    return open(folder.toRealPath(), folder, Home.MEMORY);
   }
 
-  private static DataFolder open(Path root, Path asGiven, boolean temporary)
+  private static DataFolder open(Path root, Path asGiven, Home home)
       throws IOException, LaunchException {
     // Configuration files would expand "${", Logback reads "\" as "/", and SQLite's driver takes
     // "?" for the start of its options. Each would put files outside the folder.
@@ -107,11 +121,14 @@ public final class DataFolder implements AutoCloseable {
     // The folder's mode protects the shell socket inside it.
     Files.setPosixFilePermissions(run, OWNER_ONLY);
     FolderLock lock = FolderLock.tryAcquire(run).orElseThrow(() -> alreadyRunning(root, asGiven));
+    boolean temporary = home == Home.MEMORY;
     DataFolder folder = new DataFolder(root, temporary, lock);
     try {
       boolean firstStart = !format.isRecorded();
-      // Later starts do not recreate a file that the operator has deleted.
-      if (firstStart || isEmpty(folder.etc())) {
+      // Later starts do not recreate a file that the operator has deleted, and create no
+      // SQLite database for a server that has only lost its --database.
+      boolean lostFiles = isEmpty(folder.etc()) && Files.exists(root.resolve("data/local.db"));
+      if (home != Home.OPTION && (firstStart || lostFiles)) {
         DefaultFiles.writeMissing(folder.etc(), temporary);
       }
       if (firstStart) {
@@ -122,6 +139,11 @@ public final class DataFolder implements AutoCloseable {
       throw e;
     }
     return folder;
+  }
+
+  /** Like {@link #open(Path)}, for a server with {@code --database}. */
+  public static DataFolder openWithoutDefaults(Path folder) throws LaunchException {
+    return open(folder, Home.OPTION);
   }
 
   private static boolean isEmpty(Path folder) throws IOException {

@@ -1,0 +1,40 @@
+package io.stillpoint.system.kill;
+
+import io.stillpoint.fixtures.postgres.TestServer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Servers that have nothing but the URL of a database and a master key. */
+final class UrlServers implements AutoCloseable {
+  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+  private final List<String> databases = new ArrayList<>();
+
+  /** Creates a PostgreSQL database, and returns its URL. */
+  String newDatabase() {
+    String name = TestServer.createDatabase();
+    databases.add(name);
+    return "postgres://postgres@127.0.0.1:" + TestServer.port() + "/" + name;
+  }
+
+  ServerProcess start(Path data, String url) throws Exception {
+    return start(
+        data,
+        Map.of(
+            "STILLPOINT_DATABASE", url, "STILLPOINT_MASTER_KEY", "env:KEY", "KEY", "m".repeat(64)));
+  }
+
+  ServerProcess start(Path data, Map<String, String> environment) throws Exception {
+    ServerProcess server = ServerProcess.start(data, List.of(), environment);
+    servers.add(server);
+    return server;
+  }
+
+  @Override
+  public void close() {
+    servers.forEach(ServerProcess::close);
+    databases.forEach(TestServer::dropDatabase);
+  }
+}
