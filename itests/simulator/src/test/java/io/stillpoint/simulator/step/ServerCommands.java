@@ -80,7 +80,7 @@ record ServerCommands(Simulation simulation, Site site) {
     rollOut();
     requireRolloutsEnd();
     Violation.require(
-        site.call(Metadata.class, rows -> rows.get(MetadataCollection.RECEIPT, id))
+        site.call(Metadata.class, rows -> rows.get(MetadataCollection.RECEIPTS, id))
             .require()
             .isEmpty(),
         Violation.Rule.EFFECT,

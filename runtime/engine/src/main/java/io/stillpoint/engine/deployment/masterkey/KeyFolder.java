@@ -186,7 +186,7 @@ public final class KeyFolder {
   }
 
   public static String cannotDecrypt(EncryptedSecret key, IOException cause) {
-    return "Cannot decrypt the key '%s': %s. Give every server the same keys/master.key or masterKey setting. If the master key is lost, run key:revoke."
+    return "Cannot decrypt the key '%s': %s. Give every server the same keys/master.key, --master-key or masterKey setting. If the master key is lost, run key:revoke."
         .formatted(key.name(), cause.getMessage());
   }
 }

@@ -24,7 +24,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = {RecordSigner.class, RecordSignatures.class})
 public final class RecordSignatures implements RecordSigner {
   private static final String OTHER_KEY =
-      "is not signed with this server's master key. Give every server the same keys/master.key or masterKey setting. If that key is lost, run recover.";
+      "is not signed with this server's master key. Give every server the same keys/master.key, --master-key or masterKey setting. If that key is lost, run recover.";
 
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -325,7 +325,7 @@ public final class DeploymentStore {
       if (!server.details().masterKeys().contains(signatures.fingerprint())) {
         throw new AdminException(
             name
-                + " lacks this server's master key. Give it the same keys/master.key or masterKey setting, wait 10 s, and repeat the command.");
+                + " lacks this server's master key. Give it the same keys/master.key, --master-key or masterKey setting, wait 10 s, and repeat the command.");
       }
     }
   }
