@@ -6,10 +6,12 @@ import static org.apache.felix.hc.api.Result.Status.WARN;
 import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.Servers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -39,13 +41,29 @@ public final class ServersCheck implements HealthCheck {
     Result silence = check(others);
     ResultLog log = new ResultLog();
     if (!others.isEmpty()) {
-      differences(servers.selfWithoutChecks(), others)
-          .forEach(text -> log.add(new ResultLog.Entry(WARN, text)));
+      Servers.Summary self = servers.selfWithoutChecks();
+      masterKeyProblem(self, others).ifPresent(text -> log.add(new ResultLog.Entry(WARN, text)));
+      differences(self, others).forEach(text -> log.add(new ResultLog.Entry(WARN, text)));
     }
     if (!silence.isOk() || !log.iterator().hasNext()) {
       silence.forEach(log::add);
     }
     return new Result(log);
+  }
+
+  /** Finds a wrong master key even before it protects anything. */
+  static Optional<String> masterKeyProblem(Servers.Summary self, List<Servers.Summary> others) {
+    List<String> names =
+        others.stream()
+            .filter(other -> !other.isUnreachable() && !other.masterKeys().isEmpty())
+            .filter(other -> Collections.disjoint(self.masterKeys(), other.masterKeys()))
+            .map(ServersCheck::nameOf)
+            .toList();
+    return names.isEmpty() || self.masterKeys().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "This server and %s have different master keys. Give all the same keys/master.key, --master-key or masterKey setting."
+                .formatted(Formats.names(names)));
   }
 
   /** Returns a sentence for each way in which running servers differ from this one. */

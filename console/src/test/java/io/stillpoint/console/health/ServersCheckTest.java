@@ -27,7 +27,17 @@ class ServersCheckTest {
     assertTrue(ServersCheck.check(others.subList(0, 1)).isOk());
   }
 
-  private static Summary server(String id, Status health) {
+  @Test
+  void warnsOfAnotherMasterKeyExceptInRotation() {
+    Summary self = server("a1", Status.OK, "old");
+    assertTrue(
+        ServersCheck.masterKeyProblem(self, List.of(server("b2", Status.OK, "new"))).isPresent());
+    assertTrue(
+        ServersCheck.masterKeyProblem(self, List.of(server("b2", Status.OK, "old", "new")))
+            .isEmpty());
+  }
+
+  private static Summary server(String id, Status health, String... masterKeys) {
     return new Summary(
         id,
         "host",
@@ -35,7 +45,7 @@ class ServersCheckTest {
         "1.0",
         Map.of(),
         health,
-        List.of(),
+        List.of(masterKeys),
         CONTACT,
         false,
         new Servers.Activity(List.of(), Map.of(), 0, List.of(), List.of()));

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Writes the default configuration on the first start, and reads the home instance name from it.
- */
+/** Writes the default configuration on the first start, and reads the server-wide settings. */
 public final class DefaultFiles {
   static final String SERVER_FILE = ServerKeys.FILE;
 
@@ -119,11 +117,6 @@ public final class DefaultFiles {
     Files.createFile(
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(file, text);
-  }
-
-  /** Returns the {@code home} of the {@link #settings}, or its default. */
-  public static String home(Path etc) throws LaunchException {
-    return ServerKeys.home(settings(etc));
   }
 
   /**

@@ -317,7 +317,8 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private String missingHomeAdvice() {
     String plugins = context.getProperty(StartupPlugins.PROBLEMS);
     String configured =
-        "It is named by home= in etc/stillpoint.cfg and configured by a file in etc/, such as"
+        "If this server was started with --database before, give that option again. Otherwise the home"
+            + " is named by home= in etc/stillpoint.cfg and configured by a file in etc/, such as"
             + " io.stillpoint.sqlite-"
             + home
             + ".cfg"

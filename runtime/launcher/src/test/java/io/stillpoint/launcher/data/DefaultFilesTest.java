@@ -2,6 +2,7 @@ package io.stillpoint.launcher.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stillpoint.server.config.ServerKeys;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +20,11 @@ class DefaultFilesTest {
   void readsHomeRegardlessOfCommentEncoding() throws Exception {
     Path file = etc.resolve("stillpoint.cfg");
     Files.writeString(file, "# f\u00fcr alle\nhome=main\n", StandardCharsets.ISO_8859_1);
-    assertEquals("main", DefaultFiles.home(etc));
+    assertEquals("main", ServerKeys.home(DefaultFiles.settings(etc)));
     Files.writeString(file, "# f\u00fcr alle\nhome=main\n");
-    assertEquals("main", DefaultFiles.home(etc));
+    assertEquals("main", ServerKeys.home(DefaultFiles.settings(etc)));
     Files.delete(file);
-    assertEquals("local", DefaultFiles.home(etc));
+    assertEquals("local", ServerKeys.home(DefaultFiles.settings(etc)));
   }
 
   @ParameterizedTest
