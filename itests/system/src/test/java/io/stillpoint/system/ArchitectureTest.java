@@ -82,7 +82,7 @@ class ArchitectureTest {
           // Jobs and their records.
           "job backend.JobBudget backend.Throttle",
           "deployment.Metadata deployment.RecordSigner deployment.SensitiveRecord",
-          "deployment.MetadataCollection deployment.Rows deployment.record",
+          "deployment.MetadataCollection deployment.Rows deployment.record deployment.LocalState",
           // The change log.
           "changelog deployment.KnownTimelines");
 

@@ -41,6 +41,10 @@ public record BackupContext(
     return new BackupCatalog(host, stores);
   }
 
+  StoreOwner owner() {
+    return new StoreOwner(host, stores);
+  }
+
   /** Returns the bucket or backup store that a job names. */
   BackupStore store(BackupJob job) {
     String bucket = job.get(BackupJob.Parameter.BUCKET);
@@ -53,7 +57,7 @@ public record BackupContext(
   BackupStore writableStore(BackupJob job) {
     BackupStore store = store(job);
     if (job.get(BackupJob.Parameter.BUCKET) == null) {
-      new StoreOwner(host).require(store);
+      owner().require(store);
     }
     return store;
   }

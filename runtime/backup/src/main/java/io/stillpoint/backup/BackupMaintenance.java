@@ -1,9 +1,11 @@
 package io.stillpoint.backup;
 
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.coordination.Epoch;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
+import io.stillpoint.backup.config.StoreAccess;
 import io.stillpoint.backup.config.StoreLocation;
-import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.time.Scheduler;
@@ -38,6 +40,7 @@ public final class BackupMaintenance {
   private volatile @Nullable StoreLocation synced;
   private volatile List<String> problems = List.of();
   private @Nullable Future<?> requestedSync;
+  private @Nullable Epoch syncedEpoch;
   private Instant nextPurge = Instant.EPOCH;
 
   BackupMaintenance(BackupContext context, BackupScheduler scheduler) {
@@ -67,7 +70,11 @@ public final class BackupMaintenance {
     try {
       syncOnce();
       context.stores().store().folders(BackupInfo.ROOT);
-      new StoreOwner(context.host()).require(context.stores().store());
+      if (!(context.owner().examine(context.stores().store()) instanceof StoreAccess.Owned)) {
+        // The state saver reports why.
+        report(List.of());
+        return;
+      }
       Instant now = context.now();
       report(scheduler.run(now));
       if (now.isAfter(nextPurge)) {
@@ -95,9 +102,12 @@ public final class BackupMaintenance {
 
   private void syncOnce() {
     StoreLocation location = context.stores().settings().store();
-    if (!location.equals(synced)) {
+    // A failover can lose a catalog entry although it loses neither a stamp nor a token.
+    Epoch epoch = context.host().metadata().call(CoordinationStore::epoch);
+    if (!location.equals(synced) || !epoch.equals(syncedEpoch)) {
       catalog.sync(false).problems().forEach(problem -> LOG.warn("{}", problem));
       synced = location;
+      syncedEpoch = epoch;
     }
   }
 

@@ -9,6 +9,7 @@ import io.stillpoint.backup.config.Schedule;
 import io.stillpoint.backup.config.Schedule.Task;
 import io.stillpoint.backup.continuous.RestoreSource;
 import io.stillpoint.backup.files.BackupInfo;
+import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
@@ -35,6 +36,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
   /** Applies all schedules and returns a message for each table that failed. */
   List<String> run(Instant now) {
     List<String> problems = new ArrayList<>();
+    List<BackupInfo> surplus = new ArrayList<>();
     for (Schedule schedule : context.stores().settings().schedules()) {
       // Group by table ID, so that a new table never displaces the backups of a deleted namesake.
       Map<TableId, List<Backup>> backups =
@@ -49,7 +51,8 @@ record BackupScheduler(BackupContext context, BackupService service) {
         }
         try {
           if (backsUp) {
-            apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now);
+            surplus.addAll(
+                apply(schedule, table, backups.getOrDefault(table.table(), List.of()), now));
           } else if (!verified.contains(table.table())) {
             start(schedule, table, now);
           }
@@ -64,21 +67,30 @@ record BackupScheduler(BackupContext context, BackupService service) {
         }
       }
     }
+    deleteUnlessKept(surplus);
     return problems;
   }
 
   /** Deletes the system backups that have expired. */
   void expire(Instant now) {
-    context.catalog().list().stream()
-        .map(Backup::info)
-        .filter(
-            backup ->
-                backup.expiry() != null && now.isAfter(backup.expiry()) && !service.isInUse(backup))
-        .forEach(service::delete);
+    deleteUnlessKept(
+        context.catalog().list().stream()
+            .map(Backup::info)
+            .filter(backup -> backup.expiry() != null && now.isAfter(backup.expiry()))
+            .toList());
   }
 
-  /** Deletes a table's surplus backups, oldest first, and starts one if this period needs it. */
-  private void apply(
+  private void deleteUnlessKept(List<BackupInfo> backups) {
+    if (!backups.isEmpty()) {
+      Set<String> kept = Fork.keptFolders(context.stores().store());
+      backups.stream()
+          .filter(backup -> !kept.contains(backup.folder()) && !service.isInUse(backup))
+          .forEach(service::delete);
+    }
+  }
+
+  /** Starts a backup if this period needs one, and returns the table's surplus, oldest first. */
+  private List<BackupInfo> apply(
       Schedule schedule, TableRegistration table, List<Backup> backups, Instant now) {
     List<BackupInfo> complete =
         backups.stream()
@@ -86,10 +98,6 @@ record BackupScheduler(BackupContext context, BackupService service) {
             .map(Backup::info)
             .sorted(Comparator.comparing(RestoreSource.Backup::new, RestoreSource.ORDER))
             .toList();
-    complete.stream()
-        .limit(Math.max(0, complete.size() - schedule.keep()))
-        .filter(backup -> !service.isInUse(backup))
-        .forEach(service::delete);
     Instant period = schedule.periodStart(now);
     boolean beingCreated = complete.size() < backups.size();
     boolean periodHasBackup =
@@ -97,6 +105,7 @@ record BackupScheduler(BackupContext context, BackupService service) {
     if (!beingCreated && !periodHasBackup) {
       start(schedule, table, now);
     }
+    return complete.subList(0, Math.max(0, complete.size() - schedule.keep()));
   }
 
   /** Returns the tables whose verification is running, or has started in this period. */

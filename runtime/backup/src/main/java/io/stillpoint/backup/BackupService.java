@@ -9,11 +9,11 @@ import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.backup.config.BackupSettings;
 import io.stillpoint.backup.config.BackupStores;
-import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.continuous.ContinuousBackups;
 import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.ItemSource;
+import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.admin.Problem;
@@ -67,6 +67,9 @@ public final class BackupService implements AutoCloseable {
   private static final int THREADS = 4;
   private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(2);
   private static final Duration SOURCE_WAIT = Duration.ofSeconds(4);
+
+  /** A running deployment saves its state at least every minute. */
+  private static final Duration RECENT_SAVE = Duration.ofMinutes(2);
 
   /** How often a waiting request checks whether another server has started its job. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -194,14 +197,33 @@ public final class BackupService implements AutoCloseable {
     return maintenance;
   }
 
-  /** Returns the ID under which this metadata store saves its state, if it has one yet. */
-  public Optional<String> findDeployment() {
-    return new StoreOwner(context.host()).deployment();
+  /** Returns the ID under which this deployment saves its state. */
+  public String deployment() {
+    return context.host().deploymentId();
   }
 
-  /** Like {@link #findDeployment}, but assigns a random ID if necessary. */
-  public String deployment() {
-    return new StoreOwner(context.host()).assignDeployment();
+  /**
+   * Deletes the saved state of a deployment that is gone, so that its archives can expire.
+   *
+   * @throws BackupException if the store does not know the deployment, or it may still run
+   */
+  public void deleteDeployment(String id) {
+    BackupStore store = stores().store();
+    // The clock can only refuse. A deployment that does run saves its state again.
+    boolean recent =
+        SavedState.loadIntact(store, id)
+            .filter(state -> Duration.between(state.time(), now()).abs().compareTo(RECENT_SAVE) < 0)
+            .isPresent();
+    if (recent || id.equals(deployment())) {
+      throw new BackupException(
+          "The deployment %s is in use. Its saved state can be deleted %d minutes after it has stopped."
+              .formatted(id, RECENT_SAVE.toMinutes()));
+    }
+    if (id.contains(".") || !SavedState.delete(store, id)) {
+      throw new BackupException(
+          "The store has no deployment '%s'. It has: %s."
+              .formatted(id, SavedState.deployments(store)));
+    }
   }
 
   /** Returns the ID of the table that has a name, even if its instance is unavailable. */

@@ -7,7 +7,6 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.backup.BackupJob.Parameter;
-import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.continuous.LogPins;
 import io.stillpoint.backup.continuous.LoggedCopy;
 import io.stillpoint.backup.continuous.Predecessors;
@@ -411,7 +410,7 @@ final class WriteHandler extends BackupJobHandler {
   private Position position(Predecessors predecessors, TableDefinition table, String instance) {
     Position next =
         predecessors
-            .next(new StoreOwner(context.host()).assignDeployment())
+            .next(context.host().deploymentId())
             .withTimeline(context.host().timelines().current(instance));
     return ChangeLogSettings.of(table).hasRecovery()
         ? context.host().changeLogs().withLog(table, log -> predecessors.besideArchive(next, log))

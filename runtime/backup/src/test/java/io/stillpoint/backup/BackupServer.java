@@ -11,6 +11,8 @@ import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.files.Digests;
 import io.stillpoint.backup.recovery.DisasterRecoveryAdmin;
 import io.stillpoint.backup.recovery.StateSaver;
+import io.stillpoint.backup.recovery.StoreFindings;
+import io.stillpoint.backup.recovery.StoreTakeover;
 import io.stillpoint.backup.request.BackupAdmin;
 import io.stillpoint.backup.request.BackupFeature;
 import io.stillpoint.backup.request.BackupOperations;
@@ -22,6 +24,7 @@ import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.SnapshotDirectory;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.backend.settings.SettingsSource;
+import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
 import io.stillpoint.engine.dynamodb.auth.Authenticator;
 import io.stillpoint.engine.dynamodb.dispatch.Client;
@@ -72,6 +75,8 @@ final class BackupServer implements AutoCloseable {
   /** Saves only when a test runs it. */
   final StateSaver saver;
 
+  final StoreTakeover takeover;
+  final StoreFindings findings;
   final DisasterRecoveryAdmin recovery;
 
   final Client client;
@@ -114,7 +119,11 @@ final class BackupServer implements AutoCloseable {
     service = BackupService.of(context, engine.jobs, lease);
     BackupOperations operations = new BackupOperations(service, engine.operations);
     backups = new BackupAdmin(service, operations, engine.operations);
-    saver = new StateSaver(engine.host, service, new KeyRecovery(keys));
+    takeover = new StoreTakeover(engine.host, service, LocalState.in(folder));
+    saver =
+        new StateSaver(
+            engine.host, service, new KeyRecovery(keys), TestKeys.evidence(keys), takeover);
+    findings = new StoreFindings(engine.host, stores, takeover, saver);
     recovery =
         new DisasterRecoveryAdmin(
             service, operations, engine.operations, engine.host, new KeyRecovery(keys));

@@ -25,6 +25,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.backend.settings.EngineSettings;
 import io.stillpoint.engine.job.transfer.TableData;
+import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
@@ -321,9 +322,6 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     await("it serves", () -> copy.engine.list("{}").contains("Music"));
     copy.saver.run();
     assertContains("another copy of this deployment", copy.saver.problem().orElse(""));
-    assertContains(
-        ".owner* in " + copy.context.stores().settings().store().directory(),
-        copy.saver.problem().orElse(""));
     copy.service.delete(copy.context.catalog().list().get(0).info());
     copy.backups.create(ACCOUNT, "Music", "second", 0);
     await(
@@ -339,9 +337,7 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     BackupStore store = copy.context.stores().store();
     assertEquals(files, store.list(""));
 
-    // The remedy for a restored database.
-    store.delete("deployments/" + copy.service.deployment() + ".owner");
-    copy.saver.run();
+    Remedies.apply(copy.findings, "store/backups", "take-over");
     assertEquals(Optional.empty(), copy.saver.problem());
     archive(copy, "Music");
   }
@@ -481,7 +477,13 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     assertEquals(
         Map.of("supplied-" + leaked, KeyRecovery.Outcome.REVOKED_HERE),
         new KeyRecovery(restarted).restore(Map.of(), Set.of(leaked), null, false));
-    StateSaver saver = new StateSaver(next.engine.host, next.service, new KeyRecovery(restarted));
+    StateSaver saver =
+        new StateSaver(
+            next.engine.host,
+            next.service,
+            new KeyRecovery(restarted),
+            TestKeys.evidence(restarted),
+            next.takeover);
     saver.run();
     saver.close();
     assertEquals(Set.of(), TestKeys.usable(restarted));

@@ -295,6 +295,7 @@ class LatestDataTest extends DeploymentsFixture {
 
     BackupServer third = start("third");
     String own = third.service.deployment();
+    key(third, "operator");
     third.saver.run();
 
     TableStep step = third.recovery.plan(new Request(own, null, null, true)).tables().get(0);

@@ -53,9 +53,9 @@ final class Operator {
   /** Spans the servers' longest interval between polls, so that no work is still undiscovered. */
   private static final int CALM_ROUNDS = 3;
 
-  private static final Pattern DELETE_OWNER = Pattern.compile("delete (deployments/\\S+)\\*");
   private static final Pattern KNOWN_TO_ONE_SERVER =
       Pattern.compile("deployment record|lost these access keys");
+  private static final String STORE_IS_WAITING = "Backups and archives are waiting";
   private static final Pattern SET_HOME = Pattern.compile("Set home=(\\w+)");
   private static final Pattern STRANDED =
       Pattern.compile("Table '(\\w+)' of account (\\d+) is \\w+, but nothing works on it");
@@ -111,10 +111,13 @@ final class Operator {
       // An instance that does not serve may hold the best copy of a table.
       site.deployment
           .servers()
-          .forEach(server -> recover(server, area -> area != Area.TABLES && area != Area.TRIGGERS));
+          .forEach(server -> recover(server, area -> area.compareTo(Area.TABLES) < 0));
     } else {
       site.deployment.servers().forEach(this::checkHealth);
-      recover(site.anyServer(), area -> area != Area.TRIGGERS);
+      // Protection must resume by itself, although recover could end the wait.
+      boolean resumed = problems.stream().noneMatch(problem -> problem.contains(STORE_IS_WAITING));
+      recover(
+          site.anyServer(), area -> area == Area.BACKUP_STORE ? resumed : area != Area.TRIGGERS);
       list(Migrations.class, Migrations::list).forEach(this::checkMigration);
       list(Triggers.class, Triggers::list).forEach(new TriggerCommands(simulation, site)::attend);
       checkWork();
@@ -173,13 +176,9 @@ final class Operator {
       // Such a job quotes its last attempt, whose remedy may be for a fault that has ended.
       return;
     }
-    find(DELETE_OWNER, warning)
-        .ifPresent(
-            prefix -> {
-              requireDamage(warning);
-              simulation.log("delete %s*", prefix);
-              site.deployment.store().deleteAll(prefix);
-            });
+    if (warning.contains(STORE_IS_WAITING)) {
+      requireDamage(warning);
+    }
     STRANDED
         .matcher(warning)
         .results()

@@ -2,7 +2,6 @@ package io.stillpoint.simulator.step;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
-import io.stillpoint.backup.admin.Backups;
 import io.stillpoint.simulator.kernel.Kernel;
 import io.stillpoint.simulator.kernel.Trace;
 import io.stillpoint.simulator.model.LiveTable;
@@ -211,8 +210,6 @@ public final class Simulation {
         .ifPresent(
             backup -> {
               TableName copy = new TableName(backup.account(), "Restored");
-              // After damage, the catalog of backups needs a backup:sync.
-              target.call(Backups.class, Backups::sync).require();
               backups().restore(backup, copy).require();
               copies.add(copy);
             });

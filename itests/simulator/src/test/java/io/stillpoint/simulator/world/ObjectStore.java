@@ -39,11 +39,6 @@ public final class ObjectStore {
     return objects.put(key, content);
   }
 
-  /** Deletes objects as an operator would, without a server. */
-  public void deleteAll(String prefix) {
-    startingWith(prefix).clear();
-  }
-
   private Map<String, Bytes> startingWith(String prefix) {
     return objects.subMap(prefix, prefix + Character.MAX_VALUE);
   }

@@ -62,6 +62,12 @@ public interface Backups {
   /** Deletes a backup. A job removes its files. */
   void delete(String backup);
 
+  /**
+   * Deletes the saved state of a deployment that is gone for good. Its backups stay, and its
+   * archives expire with their recovery periods.
+   */
+  void deleteDeployment(String id);
+
   /** Makes the catalog match the store, without changing the store. */
   SyncSummary sync();
 

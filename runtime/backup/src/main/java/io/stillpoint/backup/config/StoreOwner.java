@@ -1,97 +1,74 @@
 package io.stillpoint.backup.config;
 
-import static io.stillpoint.engine.codec.FieldType.LONG;
-import static io.stillpoint.engine.codec.FieldType.TEXT;
-
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.error.StaleRevisionException;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
-import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
-import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Countdown;
 import io.stillpoint.protocol.error.ServiceException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets only one copy of a deployment write to a backup store. Copies have the same table IDs, so
+ * Lets only one history of a deployment write to a backup store. Copies have the same table IDs, so
  * they would mix their archives and delete each other's backups.
  *
- * <p>The owner keeps replacing a numbered token, first in its metadata store and then in the backup
- * store. A copy of the metadata store soon lacks the backup store's token. So does a restored one,
- * and only the operator can tell the two apart. Thread-safe; methods block.
+ * <p>The owner keeps replacing an {@link OwnerToken}, first in its metadata store and then in the
+ * backup store. A copy of the metadata store soon lacks the backup store's token. So does a
+ * restored one, which must then {@linkplain #takeOver take over}. Thread-safe; methods block.
  */
 public final class StoreOwner {
-  /** The collection of the metadata store that has the deployment's ID and token. */
-  public static final MetadataCollection COLLECTION = MetadataCollection.DEPLOYMENT;
-
+  private static final MetadataCollection COLLECTION = MetadataCollection.STORE_OWNER;
   private static final String TOKEN = "token";
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
 
   private final FeatureHost host;
+  private final BackupStores stores;
   private final Metadata metadata;
+  private final KnownTimelines timelines;
 
   /** Null unless the last check has passed. */
   private volatile @Nullable Countdown recheck;
 
   /**
-   * The proof of ownership, which the metadata store and the backup store both hold.
+   * What the two stores held.
    *
-   * @param number increases with each renewal
-   * @param nonce random, which tells apart the tokens that two copies made under one number
+   * @param newTimeline whether the home has left the timeline of its own token
    */
-  record Token(long number, String nonce) {
-    /** Precedes all real tokens. */
-    private static final Token NONE = new Token(0, "");
+  private record Reading(
+      String deployment,
+      Optional<VersionedRow> row,
+      OwnerToken own,
+      OwnerToken stored,
+      boolean newTimeline) {}
 
-    private static final int FORMAT = 2;
-
-    static final RecordCodec<Token> CODEC =
-        RecordCodec.json(
-            "owner token",
-            fields -> {
-              fields.format("format", FORMAT);
-              return new Token(
-                  fields.required("number", LONG, Token::number),
-                  fields.required("nonce", TEXT, Token::nonce));
-            });
-
-    private static Token of(@Nullable VersionedRow row) {
-      return row == null ? NONE : CODEC.decode(row.value());
-    }
-  }
-
-  public StoreOwner(FeatureHost host) {
+  public StoreOwner(FeatureHost host, BackupStores stores) {
     this.host = host;
+    this.stores = stores;
     metadata = host.metadata();
+    timelines = host.timelines();
   }
 
-  /** Returns the deployment's ID, once it has one. */
-  public Optional<String> deployment() {
-    return metadata.get(COLLECTION, "id").map(row -> row.value().utf8());
-  }
-
-  /** Like {@link #deployment}, but assigns a random ID if necessary. */
-  public String assignDeployment() {
-    if (deployment().isEmpty()) {
-      metadata.add(COLLECTION, "id", Bytes.utf8(UUID.randomUUID().toString()));
-    }
-    return deployment().orElseThrow();
+  /** Compares the tokens, and changes nothing. */
+  public StoreAccess examine(BackupStore store) {
+    return judge(store, read(store));
   }
 
   /**
-   * Checks that no other copy has written to a store. A success counts for five seconds, and for as
-   * long as the metadata store is unavailable.
+   * Checks that this deployment owns a store. A success counts for five seconds, and for as long as
+   * the metadata store is unavailable.
    *
-   * @throws BackupException retryable, if another copy has written or the store fails
+   * @throws BackupException retryable, if it does not or the store fails
    */
   public void require(BackupStore store) {
     Countdown due = recheck;
@@ -99,7 +76,7 @@ public final class StoreOwner {
       return;
     }
     try {
-      deployment().ifPresent(id -> verifiedToken(store, id));
+      requireOwned(examine(store));
     } catch (StorageException | ServiceException e) {
       if (due == null) {
         throw e;
@@ -109,39 +86,96 @@ public final class StoreOwner {
   }
 
   /** Replaces the token, which excludes all copies made so far. Fails as {@link #require} does. */
-  public void renew(BackupStore store, String deployment) {
-    VersionedRow row = verifiedToken(store, deployment).orElse(null);
-    Bytes next =
-        Token.CODEC.encode(new Token(Token.of(row).number() + 1, UUID.randomUUID().toString()));
-    try {
-      metadata.call(
-          (rows, deadline) ->
-              row == null
-                  ? Rows.of(rows).create(COLLECTION, TOKEN, next, deadline)
-                  : Rows.of(rows).update(COLLECTION, TOKEN, row.revision(), next, deadline));
-      store.put(fileOf(deployment), next);
-    } catch (StaleRevisionException e) {
-      // Another server of this deployment has renewed it.
+  public void renew(BackupStore store) {
+    Reading reading = read(store);
+    requireOwned(judge(store, reading));
+    replace(store, reading, reading.own().term());
+  }
+
+  /** Starts a term, which excludes the other history. Does nothing if a token has changed. */
+  public void takeOver(BackupStore store, StoreAccess.Forked seen) {
+    Reading reading = read(store);
+    if (judge(store, reading).equals(seen)) {
+      replace(store, reading, Math.max(seen.own().term(), seen.stored().term()) + 1);
     }
   }
 
-  private Optional<VersionedRow> verifiedToken(BackupStore store, String deployment) {
-    // The file first: the row is then at least as new, unless another copy wrote the file.
-    Token stored =
-        StoredRecords.readIntact(store, fileOf(deployment), Token.CODEC::decode).orElse(Token.NONE);
+  private Reading read(BackupStore store) {
+    String deployment = host.deploymentId();
+    // The file first: the row is then at least as new, unless another history wrote the file.
+    OwnerToken stored = storedToken(store, deployment).orElse(OwnerToken.NONE);
     Optional<VersionedRow> row = metadata.get(COLLECTION, TOKEN);
-    Token own = Token.of(row.orElse(null));
-    if (!stored.equals(Token.NONE) && !stored.equals(own) && stored.number() >= own.number()) {
-      recheck = null;
-      throw new BackupException(
-          ("Backups and archives have stopped: the home instance was restored, or another copy of"
-                  + " this deployment has used the backup store. To resume, stop any copy and delete"
-                  + " %s* in %s. If this server is the copy, set another store= in %s instead.")
-              .formatted(fileOf(deployment), store, BackupSettings.FILE),
-          true,
-          null);
+    OwnerToken own =
+        row.map(found -> OwnerToken.CODEC.decode(found.value())).orElse(OwnerToken.NONE);
+    // A home that is restored to a time before its first token has only the stored one to go by.
+    OwnerToken last = row.isPresent() ? own : stored;
+    boolean newTimeline =
+        metadata.isHome(last.home()) && timelines.superseded(Set.of()).contains(last.timeline());
+    return new Reading(deployment, row, own, stored, newTimeline);
+  }
+
+  private StoreAccess judge(BackupStore store, Reading reading) {
+    OwnerToken own = reading.own();
+    OwnerToken stored = reading.stored();
+    // A store inside the data folder was copied along with the deployment.
+    if (!stores.settings().store().isPrivate()) {
+      for (String former : own.deployments()) {
+        if (!former.equals(reading.deployment()) && storedToken(store, former).isPresent()) {
+          return new StoreAccess.Detached(former);
+        }
+      }
     }
-    return row;
+    boolean hasToken = own.equals(stored) || own.isAfter(stored);
+    return stored.equals(OwnerToken.NONE) || (hasToken && !reading.newTimeline())
+        ? new StoreAccess.Owned()
+        : new StoreAccess.Forked(own, stored, reading.newTimeline());
+  }
+
+  private void requireOwned(StoreAccess access) {
+    if (access instanceof StoreAccess.Owned) {
+      return;
+    }
+    recheck = null;
+    throw new BackupException(
+        access instanceof StoreAccess.Detached detached
+            ? detached.describe()
+            : "Backups and archives are waiting: the home instance was rolled back, or another copy"
+                + " of this deployment uses the backup store. After a rollback they resume within a"
+                + " minute. Run recover.",
+        true,
+        null);
+  }
+
+  private void replace(BackupStore store, Reading reading, long term) {
+    OwnerToken own = reading.own();
+    Set<String> deployments = new HashSet<>(own.deployments());
+    deployments.add(reading.deployment());
+    String home = metadata.home();
+    // A renewal keeps the timeline, because this server may not have seen the latest one yet.
+    boolean keepsTimeline =
+        term == own.term()
+            && own.home().equals(home)
+            && own.timeline() != null
+            && !reading.newTimeline();
+    Bytes next =
+        OwnerToken.CODEC.encode(
+            new OwnerToken(
+                term,
+                own.number() + 1,
+                UUID.randomUUID().toString(),
+                deployments,
+                home,
+                keepsTimeline ? own.timeline() : timelines.current(home)));
+    try {
+      metadata.replace(COLLECTION, TOKEN, reading.row(), next);
+      store.put(fileOf(reading.deployment()), next);
+    } catch (StaleRevisionException e) {
+      // Another server of this deployment has replaced it.
+    }
+  }
+
+  private static Optional<OwnerToken> storedToken(BackupStore store, String deployment) {
+    return StoredRecords.readIntact(store, fileOf(deployment), OwnerToken.CODEC::decode);
   }
 
   private static String fileOf(String deployment) {

@@ -1,6 +1,7 @@
 package io.stillpoint.backup.continuous;
 
 import io.stillpoint.api.storage.TableId;
+import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
@@ -27,9 +28,9 @@ final class ArchiveCleaner {
   /**
    * Cleans every archive in a store.
    *
-   * @param kept the folders of archives that do not expire, however far they trail
+   * @param active the folders of archives that still grow, however far they trail
    */
-  static void clean(BackupStore store, Set<String> kept, Instant now) {
+  static void clean(BackupStore store, Set<String> active, Instant now) {
     // The recovery period of a lost deployment's tables stops at its last save.
     Map<TableId, Instant> lastSeen = new HashMap<>();
     List<SavedState> states = SavedState.loadAll(store);
@@ -37,12 +38,14 @@ final class ArchiveCleaner {
       state.tables().forEach(table -> lastSeen.put(table.id(), state.time()));
     }
     Set<TableId> stalled = stalledTables(store, states, now);
+    Set<String> kept = Fork.keptFolders(store);
     UnaryOperator<Archive> extender = Heartbeat.extender(store);
     Predicate<Archive> expired =
         archive ->
             archive.isExpired(now)
                 && archive.isExpired(lastSeen.getOrDefault(archive.table().id(), now))
                 && !stalled.contains(archive.table().id())
+                && !active.contains(archive.folder())
                 && !kept.contains(archive.folder());
     Map<String, List<String>> byDataFolder =
         store.folders(Archive.ROOT, 3).stream()

@@ -3,12 +3,15 @@ package io.stillpoint.backup.continuous;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.config.StoreAccess;
 import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
+import io.stillpoint.engine.changelog.ArchiveCheckpoint;
+import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
@@ -56,6 +59,8 @@ public final class ContinuousBackups implements AutoCloseable {
   private final JobMonitor monitor;
   private final Supplier<List<LocalJob>> baseCopies = this::baseCopies;
   private final StoreOwner owner;
+  private final Supplier<String> deployment;
+  private final ChangeLogs logs;
   private final KnownTimelines timelines;
   private final EngineClock clock;
   private final TableWatcher watcher;
@@ -88,18 +93,20 @@ public final class ContinuousBackups implements AutoCloseable {
     this.stores = stores;
     this.monitor = monitor;
     clock = host.clock();
-    owner = new StoreOwner(host);
+    owner = new StoreOwner(host, stores);
+    deployment = host::deploymentId;
+    logs = host.changeLogs();
     timelines = host.timelines();
     watcher = host.watcher();
     String server = UUID.randomUUID().toString();
     heartbeats = new Heartbeats(server, clock);
     ArchiverContext context =
         new ArchiverContext(
-            host.changeLogs(),
+            logs,
             host::isShared,
             stores,
             owner::require,
-            owner::assignDeployment,
+            deployment,
             timelines,
             host::lastKnownItems,
             heartbeats,
@@ -135,7 +142,7 @@ public final class ContinuousBackups implements AutoCloseable {
 
   /** Returns a resolver that knows this server's timelines, and those of some saved states. */
   public Resolver resolver(List<SavedState> states) {
-    return new Resolver(timelines.abandoned(SavedState.abandonedIn(states)), owner::deployment);
+    return new Resolver(timelines.abandoned(SavedState.abandonedIn(states)), deployment);
   }
 
   /**
@@ -233,6 +240,11 @@ public final class ContinuousBackups implements AutoCloseable {
     return stores.store().folders(Archive.ROOT, 2);
   }
 
+  /** Returns the folder of each archive. Blocks. */
+  public List<String> archiveFolders() {
+    return stores.store().folders(Archive.ROOT, 3);
+  }
+
   private List<Stored> describe(Listing<Archive> listing) {
     Stream<Stored> intact =
         listing.sources().stream()
@@ -283,7 +295,18 @@ public final class ContinuousBackups implements AutoCloseable {
     TableDefinition table = sealed.definition();
     watcher.onDefinition(sealed);
     archiveNow(table);
-    return latest(table).filter(window -> window.table().status() == TableStatus.DELETING);
+    return latest(table)
+        .filter(window -> window.table().status() == TableStatus.DELETING)
+        .filter(window -> hasEndedIn(table, window));
+  }
+
+  /** The store can also have a final archive from a deletion that a rollback has undone. */
+  private boolean hasEndedIn(TableDefinition table, RecoveryWindow window) {
+    return Optional.of(logs.withLog(table, ArchiveCheckpoint::read).state())
+        .filter(state -> !state.isEmpty())
+        .map(state -> ArchiverState.decode(state).archive())
+        .filter(archive -> archive.isFinal() && archive.folder().equals(window.folder()))
+        .isPresent();
   }
 
   /** Opens the items that a {@link RecoveryWindow#source} names. Blocks. */
@@ -326,8 +349,11 @@ public final class ContinuousBackups implements AutoCloseable {
 
   private void clean() {
     try {
-      ArchiveCleaner.clean(stores.store(), growingFolders(), clock.instant());
-      heartbeats.prune(stores.store(), growingFolders());
+      BackupStore store = stores.store();
+      if (owner.examine(store) instanceof StoreAccess.Owned) {
+        ArchiveCleaner.clean(store, growingFolders(), clock.instant());
+        heartbeats.prune(store, growingFolders());
+      }
     } catch (RuntimeException e) {
       LOG.warn("Cannot delete expired archives; will retry: {}", e.toString());
     }

@@ -20,10 +20,10 @@ import java.util.stream.Stream;
  */
 public final class Resolver {
   private final Set<String> abandonedTimelines;
-  private final Supplier<Optional<String>> ownDeployment;
+  private final Supplier<String> ownDeployment;
 
   /** Creates a resolver. It asks for this server's deployment only if tables compete. */
-  Resolver(Set<String> abandonedTimelines, Supplier<Optional<String>> ownDeployment) {
+  Resolver(Set<String> abandonedTimelines, Supplier<String> ownDeployment) {
     this.abandonedTimelines = abandonedTimelines;
     this.ownDeployment = ownDeployment;
   }
@@ -90,9 +90,8 @@ public final class Resolver {
     if (tables.size() <= 1) {
       return sources;
     }
-    Optional<String> own = ownDeployment.get();
-    List<S> ownTables =
-        tables.stream().filter(table -> own.equals(Optional.of(table.deployment()))).toList();
+    String own = ownDeployment.get();
+    List<S> ownTables = tables.stream().filter(table -> own.equals(table.deployment())).toList();
     List<S> rivals = ownTables.isEmpty() ? tables : ownTables;
     S last = Collections.max(rivals, RestoreSource.ORDER);
     boolean supersedesAll =

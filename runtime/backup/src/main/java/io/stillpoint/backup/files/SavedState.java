@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param supersededTimelines the IDs of all timelines of its instances but the current ones
  * @param declarations by key, the details of its shared plugins, instances and settings. They are
  *     only shown, so they need no signature
+ * @param record the signed deployment record, as {@code RecordEvidence} exports it
  */
 public record SavedState(
     String deployment,
@@ -49,8 +50,9 @@ public record SavedState(
     Set<String> revoked,
     Set<String> abandonedTimelines,
     Set<String> supersededTimelines,
-    Map<String, String> declarations) {
-  private static final String ROOT = "deployments/";
+    Map<String, String> declarations,
+    Optional<String> record) {
+  static final String ROOT = "deployments/";
   private static final String SUFFIX = ".json";
   private static final int FORMAT = 2;
   private static final FieldType<Set<String>> IDS = setOf(TEXT);
@@ -120,8 +122,8 @@ public record SavedState(
           .map(state -> state.withDeployment(deployment));
     } catch (UnreadableRecordException e) {
       throw new BackupException(
-          "Cannot read %s: %s. Replace it, or remove it to do without its settings and keys."
-              .formatted(key, e.reason()),
+          "Cannot read %s: %s. To do without its settings and keys, run backup:delete --deployment %s."
+              .formatted(key, e.reason(), deployment),
           e);
     }
   }
@@ -155,6 +157,22 @@ public record SavedState(
     store.put(ROOT + deployment + SUFFIX, FILES.encode(this));
   }
 
+  /** Returns how the keys of a deployment's state, token, heartbeat and forks begin. */
+  static String prefixOf(String deployment) {
+    return ROOT + deployment + ".";
+  }
+
+  /**
+   * Deletes what a deployment has in a store, except its backups and archives.
+   *
+   * @return whether it had anything
+   */
+  public static boolean delete(BackupStore store, String deployment) {
+    List<BackupStore.StoredObject> files = store.list(prefixOf(deployment));
+    files.forEach(file -> store.delete(file.key()));
+    return !files.isEmpty();
+  }
+
   /** Returns whether the states differ in nothing but their times. */
   public boolean matches(SavedState other) {
     return equals(other.withTime(time));
@@ -162,7 +180,15 @@ public record SavedState(
 
   private SavedState withDeployment(String id) {
     return new SavedState(
-        id, time, tables, keys, revoked, abandonedTimelines, supersededTimelines, declarations);
+        id,
+        time,
+        tables,
+        keys,
+        revoked,
+        abandonedTimelines,
+        supersededTimelines,
+        declarations,
+        record);
   }
 
   private SavedState withTime(Instant newTime) {
@@ -174,23 +200,27 @@ public record SavedState(
         revoked,
         abandonedTimelines,
         supersededTimelines,
-        declarations);
+        declarations,
+        record);
   }
 
   /** Returns the codec of a deployment's state. The ID is in the name of its file. */
   static RecordCodec<SavedState> codec(String deployment) {
-    return RecordCodec.checksummed(
-        "deployment state",
-        FORMAT,
-        fields ->
-            new SavedState(
-                deployment,
-                fields.required("time", ISO_TIME, SavedState::time),
-                fields.required("tables", listOf(objectOf(Table.LAYOUT)), SavedState::tables),
-                fields.required("keys", mapOf(TEXT), SavedState::keys),
-                fields.required("revoked", IDS, SavedState::revoked),
-                fields.required("abandonedTimelines", IDS, SavedState::abandonedTimelines),
-                fields.required("supersededTimelines", IDS, SavedState::supersededTimelines),
-                fields.required("declarations", mapOf(TEXT), SavedState::declarations)));
+    return RecordCodec.checksummed("deployment state", FORMAT, layout(deployment));
+  }
+
+  static Layout<SavedState> layout(String deployment) {
+    return fields ->
+        new SavedState(
+            deployment,
+            fields.required("time", ISO_TIME, SavedState::time),
+            fields.required("tables", listOf(objectOf(Table.LAYOUT)), SavedState::tables),
+            fields.required("keys", mapOf(TEXT), SavedState::keys),
+            fields.required("revoked", IDS, SavedState::revoked),
+            fields.required("abandonedTimelines", IDS, SavedState::abandonedTimelines),
+            fields.required("supersededTimelines", IDS, SavedState::supersededTimelines),
+            fields.required("declarations", mapOf(TEXT), SavedState::declarations),
+            Optional.ofNullable(
+                fields.optional("record", TEXT, state -> state.record().orElse(null))));
   }
 }

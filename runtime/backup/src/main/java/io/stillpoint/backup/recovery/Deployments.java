@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * The deployments that have saved their state in a backup store.
  *
- * @param ownId the ID of this server's deployment, or empty if it has none yet
+ * @param ownId the ID of this server's deployment
  */
 record Deployments(List<SavedState> states, String ownId) {
   /**

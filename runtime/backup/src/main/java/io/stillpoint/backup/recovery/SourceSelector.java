@@ -66,7 +66,7 @@ final class SourceSelector {
     this.service = service;
     includeDeleted = request.unlisted();
     List<SavedState> states = SavedState.loadAll(service.stores().store());
-    deployments = new Deployments(states, service.findDeployment().orElse(""));
+    deployments = new Deployments(states, service.deployment());
     state = deployments.select(request).orElse(null);
     for (SavedState other : deployments.others()) {
       other.tables().forEach(table -> listedTables.add(table.id()));
@@ -159,9 +159,7 @@ final class SourceSelector {
             .filter(damaged -> TableName.ofFolder(damaged.folder()).equals(name))
             .map(
                 damaged ->
-                    damaged.problem().getMessage()
-                        + " To use other data, choose it with --use, or remove "
-                        + damaged.folder())
+                    damaged.problem().getMessage() + " To use other data, choose it with --use.")
             .toList());
   }
 

@@ -5,6 +5,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.api.storage.TableState;
 import io.stillpoint.backup.BackupService;
 import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
@@ -14,6 +15,7 @@ import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
+import io.stillpoint.engine.deployment.record.RecordEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;
@@ -49,29 +51,67 @@ public final class StateSaver {
 
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration EARLY_INTERVAL = Duration.ofMillis(500);
 
   private final FeatureHost host;
   private final BackupService service;
   private final KeyRecovery keys;
+  private final RecordEvidence evidence;
+  private final StoreTakeover takeover;
+  private final StoreOwner owner;
   private final Scheduler scheduler;
   private volatile @Nullable String problem;
+  private volatile boolean revealsRollback;
+  private volatile boolean hasCompletedPass;
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
   volatile @Nullable Deployment declarationSource;
 
   @Activate
   public StateSaver(
-      @Reference FeatureHost host, @Reference BackupService service, @Reference KeyRecovery keys) {
-
+      @Reference FeatureHost host,
+      @Reference BackupService service,
+      @Reference KeyRecovery keys,
+      @Reference RecordEvidence evidence,
+      @Reference StoreTakeover takeover) {
     this.host = host;
     this.service = service;
     this.keys = keys;
+    this.evidence = evidence;
+    this.takeover = takeover;
+    owner = new StoreOwner(host, service.stores());
     scheduler = new Scheduler(host.clock(), "state-saver", 1);
   }
 
   @Activate
   void start() {
     scheduler.repeat(this::run, INTERVAL, INTERVAL);
+    scheduler.schedule(this::learnEarly, EARLY_INTERVAL);
+  }
+
+  /** Shortens the time for which a new server on a restored home acts on what was withdrawn. */
+  private void learnEarly() {
+    try {
+      host.metadata().requireAvailable();
+      Optional<SavedState> saved =
+          SavedState.loadIntact(service.stores().store(), host.deploymentId());
+      saved.ifPresent(this::learnFrom);
+      if (saved.isPresent() || hasCompletedPass) {
+        return;
+      }
+    } catch (BackupException e) {
+      // The regular passes report this, and try again.
+      return;
+    } catch (StorageException | ServiceException e) {
+      LOG.trace("The saved state must wait for the metadata store", e);
+    }
+    scheduler.schedule(this::learnEarly, EARLY_INTERVAL);
+  }
+
+  /** After a recovery or a rollback, the saved state may be the only witness of a change. */
+  private void learnFrom(SavedState saved) {
+    keys.mergeRevoked(saved.revoked());
+    saved.record().ifPresent(evidence::offer);
   }
 
   /** Returns why the last pass failed. */
@@ -79,14 +119,23 @@ public final class StateSaver {
     return Optional.ofNullable(problem);
   }
 
+  /** Returns whether the store shows a rollback that started no timeline, and is unacknowledged. */
+  public boolean revealsRollback() {
+    return revealsRollback;
+  }
+
   /** Runs one pass on the calling thread. */
   public synchronized void run() {
     try {
       BackupStore store = service.stores().store();
-      if (isInUse(store)) {
+      boolean inUse = isInUse(store);
+      if (inUse) {
+        takeover.advance(store);
         save(store);
       }
+      revealsRollback = inUse && hasForkWithoutTimeline(store);
       problem = null;
+      hasCompletedPass = true;
     } catch (BackupException | StorageException | ServiceException e) {
       String found = "Cannot save the table settings and access keys: " + e.getMessage();
       if (problem == null && !scheduler.isClosed()) {
@@ -102,23 +151,27 @@ public final class StateSaver {
     return isBucket || !store.folders("").isEmpty();
   }
 
+  private boolean hasForkWithoutTimeline(BackupStore store) {
+    return Fork.keys(store, host.deploymentId()).stream()
+        .anyMatch(key -> Fork.loadIntact(store, key).filter(Fork::newTimeline).isEmpty());
+  }
+
   private void save(BackupStore store) {
     // The state's time must precede all that is read for it.
     Instant now = service.now();
     List<TableRegistration> rows = host.registrations();
     Map<String, String> activeKeys = keys.activeRows();
-    if (rows.isEmpty() && activeKeys.isEmpty() && service.findDeployment().isEmpty()) {
+    String deployment = host.deploymentId();
+    Optional<SavedState> previous = SavedState.loadIntact(store, deployment);
+    if (rows.isEmpty() && activeKeys.isEmpty() && previous.isEmpty()) {
       // A server that was never used leaves no state, which a recovery would offer as a choice.
       return;
     }
-    String deployment = service.deployment();
-    Optional<SavedState> previous = SavedState.loadIntact(store, deployment);
     if (previous.isEmpty()) {
       SavedState.requireReadable(store);
     }
-    new StoreOwner(host).renew(store, deployment);
-    // After a recovery, the state may be the only record of a revocation.
-    Set<String> revoked = keys.mergeRevoked(previous.map(SavedState::revoked).orElse(Set.of()));
+    previous.ifPresent(this::learnFrom);
+    Set<String> revoked = keys.mergeRevoked(Set.of());
     KnownTimelines timelines = service.continuous().timelines();
     SavedState next =
         new SavedState(
@@ -131,7 +184,10 @@ public final class StateSaver {
             timelines.superseded(previous.map(SavedState::supersededTimelines).orElse(Set.of())),
             describeDeclarations()
                 .or(() -> previous.map(SavedState::declarations))
-                .orElse(Map.of()));
+                .orElse(Map.of()),
+            evidence.export().or(() -> previous.flatMap(SavedState::record)));
+    // The token follows the reads, so a rollback that loses any of this state loses the token too.
+    owner.renew(store);
     if (previous.isEmpty() || isOutdated(previous.get(), next)) {
       next.save(store);
     }

@@ -160,6 +160,15 @@ public final class BackupAdmin implements Backups {
   }
 
   @Override
+  public void deleteDeployment(String id) {
+    run(
+        () -> {
+          service.deleteDeployment(id);
+          return null;
+        });
+  }
+
+  @Override
   public SyncSummary sync() {
     BackupCatalog.SyncResult result = run(() -> service.maintenance().sync());
     return new SyncSummary(result.added(), result.removed(), result.problems());

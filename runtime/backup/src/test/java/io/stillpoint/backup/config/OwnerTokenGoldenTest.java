@@ -2,6 +2,7 @@ package io.stillpoint.backup.config;
 
 import static io.stillpoint.engine.codec.Golden.assertSameBytes;
 
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,6 +11,9 @@ class OwnerTokenGoldenTest {
 
   @Test
   void token() {
-    assertSameBytes("owner-token.json", new StoreOwner.Token(7, "n1"), StoreOwner.Token.CODEC);
+    assertSameBytes(
+        "owner-token.json",
+        new OwnerToken(1, 7, "n1", Set.of("d1"), "main", "t1"),
+        OwnerToken.CODEC);
   }
 }

@@ -45,6 +45,11 @@ class ArchiveGoldenTest {
   @Test
   void manifest() {
     assertSameFields("archive-manifest.json", ARCHIVE, Archive.CODEC);
+    assertSameFields(
+        "archive-manifest.branch.json",
+        new Archive(
+            "a1_b1", 4, TABLE, day(5), CYCLES, ARCHIVE.position(), ARCHIVE.clockFaults(), day(4)),
+        Archive.CODEC);
   }
 
   @Test

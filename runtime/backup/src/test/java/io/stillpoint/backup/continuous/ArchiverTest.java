@@ -16,6 +16,7 @@ import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.config.BackupStores;
+import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.ItemSource;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.files.SourceCursor;
@@ -299,7 +300,8 @@ class ArchiverTest {
             Set.of(),
             Set.of(),
             Set.of(),
-            Map.of())
+            Map.of(),
+            Optional.empty())
         .save(stores.store());
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
     assertRestores(days.get(6));
@@ -313,11 +315,12 @@ class ArchiverTest {
             Set.of(),
             Set.of(),
             Set.of(),
-            Map.of())
+            Map.of(),
+            Optional.empty())
         .save(stores.store());
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
     assertRestores(days.get(6));
-    stores.store().delete("deployments/lost.json");
+    SavedState.delete(stores.store(), "lost");
     ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant());
     assertEquals(List.of(), stores.store().list(Archive.ROOT));
   }
@@ -384,6 +387,19 @@ class ArchiverTest {
     Point point = archive();
 
     assertNotEquals(parent.dataFolder(), point.archive().dataFolder());
+    assertRestores(point);
+  }
+
+  @Test
+  @Tag("BKP-12")
+  void keepsExpiredArchiveThatForkLists() {
+    write(1, "of a lost timeline");
+    Point point = archive();
+    new Fork(Set.of(point.archive().folder()), null, true)
+        .saveIfAbsent(stores.store(), "deployments/d.0-1.fork");
+
+    ArchiveCleaner.clean(stores.store(), Set.of(), clock.instant().plus(Duration.ofDays(4)));
+
     assertRestores(point);
   }
 

@@ -6,8 +6,10 @@ import static io.stillpoint.engine.codec.Golden.TABLE_ID;
 import static io.stillpoint.engine.codec.Golden.assertSameFields;
 import static io.stillpoint.engine.codec.Golden.day;
 
+import io.stillpoint.engine.codec.Golden;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +72,15 @@ class BackupFilesGoldenTest {
             Set.of("AK1", "AK2"),
             Set.of("t1"),
             Set.of("t2"),
-            Map.of("instance/main", "instance main of com.acme: host=db")),
+            Map.of("instance/main", "instance main of com.acme: host=db"),
+            Optional.of("signed")),
         SavedState.codec("d1"));
+  }
+
+  @Test
+  void fork() {
+    SavedState state = SavedState.codec("").decode(Golden.read("saved-state.json"));
+    assertSameFields(
+        "store-fork.json", new Fork(Set.of("backups/a/Music/b1/"), state, true), Fork.CODEC);
   }
 }

@@ -74,6 +74,24 @@ final class BackupMutants {
                 "if (isAbandoned(latest)) {",
                 "if (sources.isEmpty()) {"),
         Mutant.ofEngine(
+                "displaces an owner that renews its token",
+                TESTS + "StoreRollbackTest#doesNotDisplaceLiveBranchUntilItStops",
+                "BKP-12/waits")
+            .edit(
+                "backup/recovery/StoreTakeover.java",
+                "!last.seen().stored().equals(forked.stored())",
+                "false"),
+        Mutant.ofEngine(
+                "gives a known copy the store while the original is stopped",
+                TESTS + "StoreRollbackTest#restartedCopyStaysOutWhileOriginalIsStopped",
+                "BKP-12/waits")
+            .edit("backup/recovery/StoreTakeover.java", "!hasSeenRival(forked)", "true"),
+        Mutant.ofEngine(
+                "deletes a backup of a lost timeline before recover",
+                TESTS + "StoreRollbackTest#keepsSurplusBackupOfLostTimelineUntilRecover",
+                "BKP-12/kept")
+            .edit("backup/BackupScheduler.java", "!kept.contains(backup.folder())", "true"),
+        Mutant.ofEngine(
                 "reads a plain file in an encrypted store",
                 TESTS + "config.EncryptedStoreTest#explainsWrongSettingsAndChangesKeys",
                 "BKP-9/rejected")

@@ -73,6 +73,11 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
           Kind.ROWS,
           "recovered",
           "A recovered table also names its origin, for as long as it exists.");
+  public static final MetadataCollection STORE_OWNER =
+      progress(
+          Kind.ROWS,
+          "store-owner",
+          "A lost token is replaced once nobody renews the one in the backup store.");
   public static final MetadataCollection BACKUPS =
       derived(
           Kind.ROWS,

@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.stream.StreamReader;
+import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.dynamodb.stream.StreamOperations;
@@ -55,6 +56,7 @@ import org.osgi.service.component.annotations.Reference;
 public final class FeatureHost {
   private final BackendDirectory backends;
   private final Metadata metadata;
+  private final DeploymentId deploymentId;
   private final KnownTimelines knownTimelines;
   private final NameRegistry registry;
   private final DefinitionCache definitions;
@@ -66,6 +68,7 @@ public final class FeatureHost {
   public FeatureHost(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
+      @Reference DeploymentId deploymentId,
       @Reference KnownTimelines knownTimelines,
       @Reference NameRegistry registry,
       @Reference DefinitionCache definitions,
@@ -74,6 +77,7 @@ public final class FeatureHost {
       @Reference SettingsSource settings) {
     this.backends = backends;
     this.metadata = metadata;
+    this.deploymentId = deploymentId;
     this.knownTimelines = knownTimelines;
     this.registry = registry;
     this.definitions = definitions;
@@ -219,6 +223,11 @@ public final class FeatureHost {
   /** Returns the metadata store, in which a feature keeps collections of its own. */
   public Metadata metadata() {
     return metadata;
+  }
+
+  /** Returns the deployment's ID, which changes if a clone is detached. May block. */
+  public String deploymentId() {
+    return deploymentId.get(TableData.defaultDeadline());
   }
 
   /** Returns whether other servers can use the same metadata store. */

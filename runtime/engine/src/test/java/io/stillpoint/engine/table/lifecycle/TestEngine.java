@@ -111,6 +111,7 @@ public final class TestEngine implements AutoCloseable {
         new FeatureHost(
             backends,
             deployment.metadata,
+            deployment.id,
             deployment.knownTimelines,
             registry,
             deployment.definitions,

@@ -1,0 +1,53 @@
+package io.stillpoint.backup.config;
+
+import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
+import static io.stillpoint.engine.codec.FieldType.setOf;
+
+import io.stillpoint.engine.codec.RecordCodec;
+import java.util.Comparator;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proof that a metadata store owns a backup store. Both of them hold it.
+ *
+ * @param term increases with each takeover, so that a former owner cannot catch up by renewing
+ * @param number increases with each renewal
+ * @param nonce random, which tells apart the tokens that two copies made under one number
+ * @param deployments the deployment's ID, and those of the deployments that it was detached from
+ * @param home the name of the home instance
+ * @param timeline the home's timeline in this term, or null if it has none
+ */
+public record OwnerToken(
+    long term,
+    long number,
+    String nonce,
+    Set<String> deployments,
+    String home,
+    @Nullable String timeline) {
+  /** Precedes all real tokens. */
+  static final OwnerToken NONE = new OwnerToken(0, 0, "", Set.of(), "", null);
+
+  private static final int FORMAT = 3;
+  private static final Comparator<OwnerToken> ORDER =
+      Comparator.comparingLong(OwnerToken::term).thenComparingLong(OwnerToken::number);
+
+  static final RecordCodec<OwnerToken> CODEC =
+      RecordCodec.json(
+          "owner token",
+          fields -> {
+            fields.format("format", FORMAT);
+            return new OwnerToken(
+                fields.required("term", LONG, OwnerToken::term),
+                fields.required("number", LONG, OwnerToken::number),
+                fields.required("nonce", TEXT, OwnerToken::nonce),
+                fields.required("deployments", setOf(TEXT), OwnerToken::deployments),
+                fields.required("home", TEXT, OwnerToken::home),
+                fields.optional("timeline", TEXT, OwnerToken::timeline));
+          });
+
+  public boolean isAfter(OwnerToken other) {
+    return ORDER.compare(this, other) > 0;
+  }
+}

@@ -1,0 +1,28 @@
+package io.stillpoint.backup.config;
+
+/** Says whether this deployment may write to a backup store. */
+public sealed interface StoreAccess {
+  /** The metadata store has the backup store's token or a later one. */
+  record Owned() implements StoreAccess {}
+
+  /**
+   * The backup store belongs to another history of this deployment. Either the home was rolled
+   * back, or one of the two histories is a copy.
+   *
+   * @param own the token in the metadata store
+   * @param stored the token in the backup store
+   * @param newTimeline whether the servers have seen the rollback, and started a timeline
+   */
+  record Forked(OwnerToken own, OwnerToken stored, boolean newTimeline) implements StoreAccess {}
+
+  /** This deployment was detached from the one that uses the store, and has its table IDs. */
+  record Detached(String original) implements StoreAccess {
+    /** Returns the cause and the remedy, for the operator. */
+    public String describe() {
+      return ("Backups and archives have stopped: this deployment is a detached copy of %s, which"
+              + " uses the same backup store. Give this one a store of its own. If the original"
+              + " is gone for good, run backup:delete --deployment %s instead.")
+          .formatted(original, original);
+    }
+  }
+}
