@@ -62,6 +62,7 @@ public enum Action implements StepKind {
   MOVE_HOME(Actor.OPERATOR, 1, on -> on.servers().moveHome()),
   RESTART(Actor.OPERATOR, 1, on -> on.servers().restart()),
   REPLACE_SERVER(Actor.OPERATOR, 1, Action::replaceServer),
+  RESET_LOCAL_STATE(Actor.OPERATOR, 1, Action::resetLocalState),
   DISMISS_SERVER(Actor.OPERATOR, 1, on -> on.servers().dismiss()),
   ROLL_OUT(Actor.OPERATOR, 2, on -> on.servers().rollOut()),
   CREATE_TRIGGER(
@@ -148,6 +149,11 @@ public enum Action implements StepKind {
   private static void replaceServer(Simulation on) {
     on.settle();
     on.servers().replace();
+  }
+
+  private static void resetLocalState(Simulation on) {
+    on.settle();
+    on.servers().resetLocalState();
   }
 
   private static void queryIndex(Simulation on) {

@@ -7,6 +7,7 @@ import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.DeploymentTarget;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
+import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.JobState;
 import io.stillpoint.engine.admin.JobSummary;
 import io.stillpoint.engine.admin.Jobs;
@@ -93,6 +94,25 @@ record ServerCommands(Simulation simulation, Site site) {
     Reply<?> reply = site.call(Deployment.class, Deployment::readForChange);
     Violation.require(
         reply.succeeded(), Violation.Rule.EFFECT, "A replaced server holds up changes: %s", reply);
+  }
+
+  /** Damages a server's local state, and gives it up. The deployment must have settled. */
+  void resetLocalState() {
+    Server server = site.anyServer();
+    simulation.log("damage the local state of %s", server);
+    server.damageLocalState();
+    simulation.sleep(REPLACEMENT_TIME);
+    RecoverCommand recover = new RecoverCommand(simulation, site, server);
+    List<Finding> findings = recover.findings(Finding.Area.INSTANCES);
+    List<String> subjects = findings.stream().map(Finding::subject).toList();
+    Violation.require(
+        subjects.equals(List.of("server/state")),
+        Violation.Rule.EFFECT,
+        "The damaged %s finds %s",
+        server,
+        subjects);
+    recover.apply(findings.get(0), findings.get(0).remedies().get(0)).require();
+    simulation.sleep(REPLACEMENT_TIME);
   }
 
   /** Tries to dismiss a server that runs or is only paused, at times during a rollout. */

@@ -72,6 +72,17 @@ public final class Server {
     install(folder.resolveSibling(folder.getFileName() + "+"));
   }
 
+  /** Kills the server, empties its state file, and starts it again. */
+  public void damageLocalState() {
+    process.kill();
+    try {
+      Files.writeString(folder.resolve("data").resolve("state.json"), "");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    boot();
+  }
+
   private void install(Path emptyFolder) {
     folder = emptyFolder;
     plugins = new PluginHost(name);
