@@ -52,7 +52,7 @@ class FolderFormatTest {
   @ValueSource(
       strings = {
         // Provisioned by an operator.
-        "etc/stillpoint.cfg deploy/acme.jar keys/master.key ",
+        "etc/stillpoint.cfg deploy/acme.jar keys/master.key",
         // With a restored database.
         "data/local.db",
         // After a crash during the first start.
