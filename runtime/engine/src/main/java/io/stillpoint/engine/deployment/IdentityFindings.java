@@ -123,7 +123,7 @@ public final class IdentityFindings implements FindingSource {
   private Optional<Finding> wrongHome() {
     String name = home.get();
     String effect =
-        "Gives up the previous metadata store with its access keys, and uses the store on '%s'. If that is new, it begins a new deployment, which can adopt the tables that are left."
+        "Gives up the previous metadata store, and uses the store on '%s'. If that is new, it begins a new deployment, which can adopt the tables that are left."
             .formatted(name);
     Remedy abandon = new Remedy("abandon", effect, Consent.DISCARDS_WRITES, () -> abandonFor(name));
     return backends

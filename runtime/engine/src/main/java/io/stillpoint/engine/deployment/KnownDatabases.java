@@ -190,7 +190,7 @@ public final class KnownDatabases {
   String homeRefusal(String finding) {
     Facts known = facts;
     String location = known.locations().getOrDefault(String.valueOf(known.home()), "");
-    return "This server's metadata store is on the instance '%s'%s, but %s. Correct the settings, or restore the database. To abandon the metadata store and its access keys, start the server with these settings and run recover."
+    return "This server's metadata store is on the instance '%s'%s, but %s. Correct the settings, or restore the database. To abandon the metadata store, start the server with these settings and run recover."
         .formatted(known.home(), location.isEmpty() ? "" : " in " + location, finding);
   }
 
