@@ -9,6 +9,7 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +107,30 @@ class ArchitectureTest {
   @Test
   void packagesAreFreeOfCycles() {
     slices().matching(PROJECT + "(**)").should().beFreeOfCycles().check(main);
+  }
+
+  /** Each gateway names its collections with the constants of {@code MetadataCollection}. */
+  @ParameterizedTest(name = "only {1} calls {0}")
+  @Tag("OPS-22")
+  @CsvSource({
+    "CoordinationStore.keyValues, Rows",
+    "CoordinationStore.intents, TableIntents",
+    "CoordinationStore.publications, BackupFolder",
+    "JobQueue.claim, JobRunner",
+    "MetadataCollection.<init>, MetadataCollection",
+    "MetadataCollection.historyOf, JobStore"
+  })
+  void metadataIsReachedOnlyThroughDeclaredCollections(String method, String gateway) {
+    List<String> callers =
+        main.that(JavaClass.Predicates.resideInAnyPackage(ENGINE_AND_FEATURES)).stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(
+                access ->
+                    method.equals(access.getTargetOwner().getSimpleName() + "." + access.getName()))
+            .map(access -> access.getOriginOwner().getSimpleName())
+            .distinct()
+            .toList();
+    assertEquals(List.of(gateway), callers);
   }
 
   @Test

@@ -105,6 +105,8 @@ public record BackupJob(
     ARCHIVE,
     /** Present if a verification repairs derived entries. */
     REPAIR,
+    /** The home instance's timeline on which the job was accepted. */
+    TIMELINE,
     /** The client's idempotency token. */
     TOKEN,
     /** The digest of the request that carried the token. */

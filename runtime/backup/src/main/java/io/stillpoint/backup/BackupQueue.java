@@ -4,6 +4,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.backup.BackupJob.Kind;
 import io.stillpoint.backup.BackupJob.Parameter;
 import io.stillpoint.engine.admin.Problem;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.MetadataCollection;
 import io.stillpoint.engine.deployment.SensitiveRecord;
 import io.stillpoint.engine.feature.FeatureHost;
@@ -24,6 +25,7 @@ public final class BackupQueue {
   static final String NAME = MetadataCollection.BACKUP_JOBS.name();
 
   private final JobStore store;
+  private final KnownTimelines timelines;
 
   /** A request, and what the runner says about it. */
   public record Entry(BackupJob job, JobReport report) {
@@ -49,6 +51,7 @@ public final class BackupQueue {
 
   BackupQueue(FeatureHost host) {
     store = new JobStore(host.metadata(), host.clock(), NAME);
+    timelines = host.timelines();
   }
 
   static String queueId(String id) {
@@ -56,7 +59,7 @@ public final class BackupQueue {
   }
 
   void submit(BackupJob job) {
-    store.add(queueId(job.id()), job.encode());
+    store.add(queueId(job.id()), job.with(Parameter.TIMELINE, timelines.home()).encode());
   }
 
   void withdraw(BackupJob job, Problem reason) {

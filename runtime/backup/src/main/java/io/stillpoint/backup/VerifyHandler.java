@@ -1,6 +1,7 @@
 package io.stillpoint.backup;
 
 import static io.stillpoint.engine.codec.FieldType.LONG;
+import static io.stillpoint.engine.codec.FieldType.TEXT;
 import static io.stillpoint.engine.codec.FieldType.objectOf;
 
 import io.stillpoint.api.bytes.Bytes;
@@ -21,11 +22,13 @@ import io.stillpoint.engine.backend.JobBudget.Category;
 import io.stillpoint.engine.backend.Throttle;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.job.transfer.TableData;
 import io.stillpoint.format.table.ChangeLogSettings;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +53,9 @@ final class VerifyHandler extends BackupJobHandler {
   /** Identifies the scan order in which the position is valid. A swap can change the order. */
   private long scanOrderSince;
 
+  /** The timeline of the table's instance on which the check began, if it has one. */
+  private @Nullable String timeline;
+
   /** The number of the checks' steps that did not just wait, since the position last changed. */
   private long steps;
 
@@ -61,7 +67,11 @@ final class VerifyHandler extends BackupJobHandler {
    *
    * @param position null if the current check must start again
    */
-  record ResumePoint(@Nullable ScanPosition position, long scanOrderSince, Verification result) {
+  record ResumePoint(
+      @Nullable ScanPosition position,
+      long scanOrderSince,
+      Verification result,
+      @Nullable String timeline) {
     static final RecordCodec<ResumePoint> CODEC =
         RecordCodec.json(
             "verification checkpoint",
@@ -69,7 +79,8 @@ final class VerifyHandler extends BackupJobHandler {
                 new ResumePoint(
                     fields.optional("position", ScanPosition.FIELD, ResumePoint::position),
                     fields.required("scanOrderSince", LONG, ResumePoint::scanOrderSince),
-                    fields.required("result", objectOf(Verification.LAYOUT), ResumePoint::result)));
+                    fields.required("result", objectOf(Verification.LAYOUT), ResumePoint::result),
+                    fields.optional("timeline", TEXT, ResumePoint::timeline)));
   }
 
   VerifyHandler(BackupContext context, BackupJob job, Attempt attempt, ContinuousBackups archives) {
@@ -87,11 +98,12 @@ final class VerifyHandler extends BackupJobHandler {
       result = saved.result();
       position = saved.position();
       scanOrderSince = saved.scanOrderSince();
+      timeline = saved.timeline();
     }
   }
 
   private Bytes checkpoint() {
-    return ResumePoint.CODEC.encode(new ResumePoint(position, scanOrderSince, result));
+    return ResumePoint.CODEC.encode(new ResumePoint(position, scanOrderSince, result, timeline));
   }
 
   @Override
@@ -111,6 +123,7 @@ final class VerifyHandler extends BackupJobHandler {
     initialItems = initialItems == 0 ? total : initialItems;
     boolean growing = total > initialItems;
     yieldTo(table.instance());
+    restartAfterRollback(table.instance());
     ScanPosition before = position;
     Check.State state = run(open(table.definition(), total), context.host().data(table), growing);
     if (state == Check.State.WAITING) {
@@ -128,6 +141,15 @@ final class VerifyHandler extends BackupJobHandler {
     // A former owner must not store its result.
     attempt.save(next);
     return finish(table.definition());
+  }
+
+  /** What a check has seen or repaired says nothing about a database that was rolled back since. */
+  private void restartAfterRollback(String instance) {
+    KnownTimelines timelines = context.host().timelines();
+    if (timeline != null && timelines.superseded(Set.of()).contains(timeline)) {
+      restart(/* archive= */ false);
+    }
+    timeline = timelines.current(instance);
   }
 
   private Step resumeHere() {

@@ -39,13 +39,13 @@ class BackupJobGoldenTest {
   void verificationCheckpoint() {
     assertSameBytes(
         "verification-checkpoint.json",
-        new VerifyHandler.ResumePoint(new ScanPosition(16, Golden.KEY), 5, RESULT),
+        new VerifyHandler.ResumePoint(new ScanPosition(16, Golden.KEY), 5, RESULT, null),
         VerifyHandler.ResumePoint.CODEC);
   }
 
   @Test
   void verificationCheckpointWithoutPosition() {
-    var point = new VerifyHandler.ResumePoint(null, 5, RESULT);
+    var point = new VerifyHandler.ResumePoint(null, 5, RESULT, null);
     Bytes stored = VerifyHandler.ResumePoint.CODEC.encode(point);
     assertEquals(point, VerifyHandler.ResumePoint.CODEC.decode(stored));
   }

@@ -25,6 +25,11 @@ final class BackupMutants {
                 "BKP-11/instant")
             .edit("backup/continuous/LoggedCopy.java", "throw new HistoryLostException();", ""),
         Mutant.ofEngine(
+                "resumes a backup that a restore has brought back",
+                TESTS + "RevivedJobTest#doesNotResumeACanceledBackup",
+                "BKP-3/state")
+            .edit("backup/WriteHandler.java", "if (mayBeRevived())", "if (false)"),
+        Mutant.ofEngine(
                 "trims a pinned log",
                 TESTS + "LoggedBackupTest#keepsLogBeyondItsRetention",
                 "BKP-11/pinned")

@@ -77,7 +77,7 @@ public final class KeyRecovery {
             .map(
                 row ->
                     new VersionedRow(
-                        KeyRows.COLLECTION, row.getKey(), 1, Bytes.utf8(row.getValue())))
+                        KeyRows.COLLECTION.name(), row.getKey(), 1, Bytes.utf8(row.getValue())))
             .map(StoredKey::decode)
             .toList();
     MasterKey given = masterKey == null ? null : read(masterKey, saved);

@@ -1,13 +1,14 @@
 package io.stillpoint.engine.access;
 
 import io.stillpoint.api.coordination.CoordinationStore;
-import io.stillpoint.api.coordination.VersionedKeyValueStore;
 import io.stillpoint.api.coordination.VersionedRow;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.KnownDatabases;
 import io.stillpoint.engine.deployment.Metadata;
+import io.stillpoint.engine.deployment.MetadataCollection;
+import io.stillpoint.engine.deployment.Rows;
 import io.stillpoint.engine.deployment.masterkey.SecretsInUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.osgi.service.component.annotations.Reference;
 /** Reads and writes access keys in the metadata store. Fails as {@link Metadata} does. */
 @Component(service = {KeyRows.class, SecretsInUse.class})
 public final class KeyRows implements SecretsInUse {
-  static final String COLLECTION = "key";
+  static final MetadataCollection COLLECTION = MetadataCollection.KEYS;
   private static final int PAGE_SIZE = 1_000;
 
   private final Metadata metadata;
@@ -37,7 +38,7 @@ public final class KeyRows implements SecretsInUse {
       List<VersionedRow> page;
       do {
         String after = rows.isEmpty() ? "" : rows.get(rows.size() - 1).key();
-        page = lease.service().keyValues().list(COLLECTION, after, PAGE_SIZE, deadline);
+        page = Rows.of(lease.service()).list(COLLECTION, after, PAGE_SIZE, deadline);
         rows.addAll(page);
       } while (page.size() == PAGE_SIZE);
     }
@@ -50,7 +51,7 @@ public final class KeyRows implements SecretsInUse {
   /** Writes a key if its row still has the key's revision. */
   void put(StoredKey key, Deadline deadline) {
     try (Lease<CoordinationStore> lease = metadata.lease()) {
-      VersionedKeyValueStore store = lease.service().keyValues();
+      Rows store = Rows.of(lease.service());
       if (key.revision() == 0) {
         store.create(COLLECTION, key.name(), key.encode(), deadline);
       } else {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param definition the definition to store, or the last known definition of the table to delete
  * @param due the earliest time at which a deletion may complete (DROP-10); unused otherwise
  * @param update null unless the kind is UPDATE
+ * @param timeline the home instance's timeline on which the intent began, if it had one
  */
 public record TableIntent(
     String key,
@@ -38,7 +39,8 @@ public record TableIntent(
     TableDefinition definition,
     String instance,
     Instant due,
-    @Nullable Update update) {
+    @Nullable Update update,
+    @Nullable String timeline) {
   /** The DynamoDB operation that an intent represents. */
   public enum Kind {
     CREATE("CreateTable", TableStatus.CREATING, "created"),
@@ -98,14 +100,24 @@ public record TableIntent(
   /** Creates the intent of a creation or deletion, with a new key. */
   public static TableIntent create(
       Kind kind, TableDefinition definition, String instance, Instant due) {
-    return new TableIntent(newKey(kind, definition), kind, definition, instance, due, null);
+    return new TableIntent(newKey(kind, definition), kind, definition, instance, due, null, null);
   }
 
   /** Creates the intent to give a table the definition that a request leads to. */
   public static TableIntent update(TableInfo table, TableDefinition next, TableChange change) {
     Update update = new Update(change.operation(), change.body(), table.revision());
     return new TableIntent(
-        newKey(Kind.UPDATE, next), Kind.UPDATE, next, table.instance(), Instant.EPOCH, update);
+        newKey(Kind.UPDATE, next),
+        Kind.UPDATE,
+        next,
+        table.instance(),
+        Instant.EPOCH,
+        update,
+        null);
+  }
+
+  public TableIntent onTimeline(@Nullable String current) {
+    return new TableIntent(key, kind, definition, instance, due, update, current);
   }
 
   private static String newKey(Kind kind, TableDefinition definition) {
@@ -164,6 +176,7 @@ public record TableIntent(
                 fields.required("document", TABLE_DEFINITION, TableIntent::definition),
                 fields.required("instance", TEXT, TableIntent::instance),
                 fields.required("due", EPOCH_MILLIS, TableIntent::due),
-                kind == Kind.UPDATE ? fields.inline(Update.LAYOUT, TableIntent::update) : null));
+                kind == Kind.UPDATE ? fields.inline(Update.LAYOUT, TableIntent::update) : null,
+                fields.optional("timeline", TEXT, TableIntent::timeline)));
   }
 }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Moves the metadata store to another instance. The commit point is the change of the source's
@@ -28,11 +29,13 @@ public record HomeMover(
     Metadata metadata,
     HomeLocator homeLocator,
     StepListener<Step> onStep) {
-  private static final String STORE = StoreIdentity.COLLECTION;
+  private static final MetadataCollection STORE = StoreIdentity.COLLECTION;
 
   /** The collections that a store has even if nobody has used it. */
   private static final List<String> BOOKKEEPING =
-      List.of(STORE, ServerRegistry.COLLECTION.name(), Timelines.COLLECTION, "demand");
+      Stream.of(STORE, ServerRegistry.COLLECTION, Timelines.COLLECTION, MetadataCollection.DEMAND)
+          .map(MetadataCollection::name)
+          .toList();
 
   private static final String OTHER_SERVERS =
       "Other servers use '%s'. Stop them for the move; server:list shows them. One that has"
@@ -80,7 +83,7 @@ public record HomeMover(
     StoreIdentity source = StoreIdentity.read(from, deadline).orElseThrow(StoreIdentity::missing);
     StoreIdentity copy = source.afterMove();
     Bytes leaving = new MoveMarker(State.LEAVING, target, copy.position(), 0).encode();
-    long revision = from.keyValues().create(STORE, MoveMarker.KEY, leaving, deadline).revision();
+    long revision = Rows.of(from).create(STORE, MoveMarker.KEY, leaving, deadline).revision();
     onStep.accept(Step.MARKED);
     // After marking: a server that opens the store later sees the marker, and aborts the move.
     require(!from.hasOtherServers(deadline), OTHER_SERVERS, metadata.home());
@@ -89,7 +92,7 @@ public record HomeMover(
     onStep.accept(Step.COPIED);
     try {
       Bytes moved = new MoveMarker(State.MOVED, target, copy.position(), 0).encode();
-      from.keyValues().update(STORE, MoveMarker.KEY, revision, moved, Deadline.after(TIMEOUT));
+      Rows.of(from).update(STORE, MoveMarker.KEY, revision, moved, Deadline.after(TIMEOUT));
     } catch (StaleRevisionException e) {
       throw ServiceException.validation("Another server has started. Stop it for the move.");
     }
@@ -105,9 +108,9 @@ public record HomeMover(
             MoveMarker.KEY,
             new MoveMarker(State.INCOMING, metadata.home(), before.position(), 0).encode());
     List<VersionedRow> rows = new ArrayList<>(source.rows());
-    rows.removeIf(row -> row.collection().equals(STORE) && own.containsKey(row.key()));
+    rows.removeIf(row -> row.collection().equals(STORE.name()) && own.containsKey(row.key()));
     long revision = source.revision() + 1;
-    own.forEach((key, value) -> rows.add(new VersionedRow(STORE, key, revision, value)));
+    own.forEach((key, value) -> rows.add(new VersionedRow(STORE.name(), key, revision, value)));
     return new Contents(
         source.epoch(), revision, rows, source.intents(), source.jobs(), source.publications());
   }

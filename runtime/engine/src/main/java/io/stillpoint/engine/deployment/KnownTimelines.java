@@ -16,7 +16,8 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Tells features what this server knows about timelines. A timeline is one unbroken history of a
- * database; a rollback starts a new one that branches off its parent. Does not block.
+ * database; a rollback starts a new one that branches off its parent. Methods do not block unless
+ * they say so.
  */
 @Component(service = KnownTimelines.class)
 public final class KnownTimelines {
@@ -37,6 +38,29 @@ public final class KnownTimelines {
   /** Returns whether an instance was rolled back, and no operator has acknowledged that yet. */
   public boolean awaitsAcknowledgment(String instance) {
     return timelines.unacknowledgedRollback(instance).isPresent();
+  }
+
+  /**
+   * Returns the home's current timeline, for work to record as it is accepted; null if it has none.
+   */
+  public @Nullable String home() {
+    return timelines.homeHistory().map(history -> history.current().id()).orElse(null);
+  }
+
+  /**
+   * Returns whether the metadata store was rolled back after it accepted some work. If so, that
+   * work may have ended or been canceled in the part that is lost. Blocks, and fails as {@link
+   * Metadata} does.
+   *
+   * @param acceptedOn what {@link #home} returned at the time
+   */
+  public boolean wasHomeRolledBackSince(@Nullable String acceptedOn) {
+    return acceptedOn != null
+        && timelines
+            .readHomeHistory()
+            .filter(
+                history -> history.knows(acceptedOn) && !history.current().id().equals(acceptedOn))
+            .isPresent();
   }
 
   /** Returns whether a timeline is in an instance's history, which overrules all saved states. */

@@ -1,12 +1,14 @@
 package io.stillpoint.engine.deployment;
 
+import io.stillpoint.server.metadata.GenericStore;
+
 /**
  * A named part of the metadata store, and what a rollback of the store does to it.
  *
  * <p>A restore of the home instance brings back what was deleted, and loses what was added. Whoever
  * stores something must therefore say why that is safe, with a constant in this class. {@code
- * MetadataCollectionsTest} allows no other way to the store, and compares the constants with
- * docs/internals/collections.md.
+ * ArchitectureTest} allows no other way to the store, and {@code MetadataCollectionTest} compares
+ * the constants with docs/internals/collections.md.
  *
  * @param name the stored name, which is unique within its kind
  * @param how the mechanism that provides the behavior
@@ -53,7 +55,7 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
   public static final MetadataCollection STORE =
       progress(
           Kind.ROWS,
-          "store",
+          GenericStore.MOVE_COLLECTION,
           "Each server compares the ID and the move marker with its own state.");
   public static final MetadataCollection RECEIPTS =
       progress(
@@ -105,7 +107,7 @@ public record MetadataCollection(Kind kind, String name, Behavior behavior, Stri
       progress(
           Kind.QUEUE,
           "backup",
-          "A backup or export of an earlier timeline stops. A restore or import checks its watermark.");
+          "A backup or export of an earlier timeline stops. A restore or import checks its watermark. A verification starts again.");
   public static final MetadataCollection BACKFILL_JOBS =
       progress(
           Kind.QUEUE,

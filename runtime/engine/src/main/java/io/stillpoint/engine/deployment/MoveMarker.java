@@ -31,7 +31,7 @@ record MoveMarker(State state, String peer, String peerStore, long revision) {
   }
 
   static Optional<MoveMarker> read(CoordinationStore store, Deadline deadline) {
-    return store.keyValues().get(StoreIdentity.COLLECTION, KEY, deadline).map(MoveMarker::decode);
+    return Rows.of(store).get(StoreIdentity.COLLECTION, KEY, deadline).map(MoveMarker::decode);
   }
 
   static MoveMarker decode(VersionedRow row) {
@@ -55,6 +55,6 @@ record MoveMarker(State state, String peer, String peerStore, long revision) {
 
   /** Deletes the marker, or throws {@code StaleRevisionException} if it has changed. */
   void delete(CoordinationStore store, Deadline deadline) {
-    store.keyValues().delete(StoreIdentity.COLLECTION, KEY, revision, deadline);
+    Rows.of(store).delete(StoreIdentity.COLLECTION, KEY, revision, deadline);
   }
 }

@@ -14,7 +14,6 @@ import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.protocol.error.ErrorType;
 import io.stillpoint.protocol.error.ServiceException;
-import io.stillpoint.server.metadata.GenericStore;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ import java.util.stream.Stream;
  */
 record StoreIdentity(
     String deployment, List<String> moves, Set<String> inherited, Map<String, String> detached) {
-  static final String COLLECTION = GenericStore.MOVE_COLLECTION;
+  static final MetadataCollection COLLECTION = MetadataCollection.STORE;
   static final String KEY = "id";
 
   static final Layout<StoreIdentity> LAYOUT =
@@ -55,7 +54,7 @@ record StoreIdentity(
 
   /** Returns empty if no server has used the store as its metadata store. */
   static Optional<StoreIdentity> read(CoordinationStore store, Deadline deadline) {
-    return store.keyValues().get(COLLECTION, KEY, deadline).map(row -> CODEC.decode(row.value()));
+    return Rows.of(store).get(COLLECTION, KEY, deadline).map(row -> CODEC.decode(row.value()));
   }
 
   /**
@@ -84,7 +83,7 @@ record StoreIdentity(
         new StoreIdentity(
             id, List.of(), inherited, previous.map(StoreIdentity::detached).orElse(Map.of()));
     try {
-      store.keyValues().create(COLLECTION, KEY, CODEC.encode(created), deadline);
+      Rows.of(store).create(COLLECTION, KEY, CODEC.encode(created), deadline);
       return created;
     } catch (StaleRevisionException e) {
       // Another server was first.
@@ -96,9 +95,9 @@ record StoreIdentity(
   static StoreIdentity update(
       CoordinationStore store, UnaryOperator<StoreIdentity> change, Deadline deadline) {
     VersionedRow row =
-        store.keyValues().get(COLLECTION, KEY, deadline).orElseThrow(StoreIdentity::missing);
+        Rows.of(store).get(COLLECTION, KEY, deadline).orElseThrow(StoreIdentity::missing);
     StoreIdentity next = change.apply(CODEC.decode(row.value()));
-    store.keyValues().update(COLLECTION, KEY, row.revision(), CODEC.encode(next), deadline);
+    Rows.of(store).update(COLLECTION, KEY, row.revision(), CODEC.encode(next), deadline);
     return next;
   }
 

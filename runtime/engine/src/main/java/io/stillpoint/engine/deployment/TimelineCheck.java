@@ -193,9 +193,7 @@ final class TimelineCheck {
   private void createRow(InstanceRecord record) {
     target.call(
         store ->
-            store
-                .keyValues()
-                .create(Timelines.COLLECTION, target.name(), record.encode(), deadline));
+            Rows.of(store).create(Timelines.COLLECTION, target.name(), record.encode(), deadline));
     witness.set(record);
   }
 
@@ -313,8 +311,7 @@ final class TimelineCheck {
   private void register(Reading reading, InstanceRecord next) {
     target.call(
         store ->
-            store
-                .keyValues()
+            Rows.of(store)
                 .update(
                     Timelines.COLLECTION,
                     target.name(),
@@ -326,7 +323,7 @@ final class TimelineCheck {
 
   private @Nullable VersionedRow readRow() {
     return target
-        .call(store -> store.keyValues().get(Timelines.COLLECTION, target.name(), deadline))
+        .call(store -> Rows.of(store).get(Timelines.COLLECTION, target.name(), deadline))
         .orElse(null);
   }
 

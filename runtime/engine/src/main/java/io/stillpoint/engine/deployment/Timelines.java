@@ -50,7 +50,7 @@ public final class Timelines {
 
   private static final Duration MAX_STAMP_AGE = Duration.ofMinutes(1);
 
-  static final String COLLECTION = "instance";
+  static final MetadataCollection COLLECTION = MetadataCollection.INSTANCES;
 
   /** A check starts over whenever another server stamps the instance at the same time. */
   private static final Retry RETRY = Retry.on(StaleRevisionException.class).atMost(20);
@@ -135,6 +135,30 @@ public final class Timelines {
   public boolean isStampOverdue(String instance) {
     Tracked known = instances.get(instance);
     return known != null && known.witness().isUnchangedFor(MAX_STAMP_AGE);
+  }
+
+  /** Like {@link #history}, for the home instance. */
+  Optional<History> homeHistory() {
+    return history(metadata.home());
+  }
+
+  /**
+   * Reads the home's history from the metadata store, because a rollback may be more recent than
+   * this server's last check. Blocks, and fails until such a rollback has its timeline.
+   */
+  Optional<History> readHomeHistory() {
+    History verified = homeHistory().orElse(null);
+    if (verified == null) {
+      return Optional.empty();
+    }
+    Optional<History> registered =
+        metadata
+            .get(MetadataCollection.INSTANCES, metadata.home())
+            .map(row -> InstanceRecord.decode(row.value()).history());
+    if (registered.isEmpty() || registered.get().isBehind(verified)) {
+      throw new TransientException("The metadata store was rolled back, and is being verified.");
+    }
+    return registered;
   }
 
   private Optional<InstanceRecord> lastVerified(String instance) {

@@ -98,11 +98,11 @@ class KeyRingTest {
   }
 
   private VersionedRow row(String name) {
-    return store.get(KeyRows.COLLECTION, name, deadline).orElseThrow();
+    return store.get(KeyRows.COLLECTION.name(), name, deadline).orElseThrow();
   }
 
   private void overwrite(String name, Bytes value) {
-    store.update(KeyRows.COLLECTION, name, row(name).revision(), value, deadline);
+    store.update(KeyRows.COLLECTION.name(), name, row(name).revision(), value, deadline);
   }
 
   private static Set<String> usable(KeyRing ring) {
@@ -144,7 +144,7 @@ class KeyRingTest {
     assertFalse(servesUnsigned(ring, false));
     ring.revoke("app");
     assertRefused(server("new", "", noAuth), "--no-auth is refused");
-    store.delete(KeyRows.COLLECTION, "app", row("app").revision(), deadline);
+    store.delete(KeyRows.COLLECTION.name(), "app", row("app").revision(), deadline);
     assertRefused(server("a", "", noAuth), "--no-auth is refused");
   }
 
@@ -185,7 +185,8 @@ class KeyRingTest {
     assertEquals(Set.of(), usable(supplied("new", VALID)));
 
     // A restore to before the key, and then a new key in its row.
-    store.delete(KeyRows.COLLECTION, "supplied-APP", row("supplied-APP").revision(), deadline);
+    store.delete(
+        KeyRows.COLLECTION.name(), "supplied-APP", row("supplied-APP").revision(), deadline);
     assertEquals(Set.of(), usable(supplied("a", VALID)));
     assertEquals(Set.of(), usable(supplied("newer", VALID)));
     create(server("a"), "supplied-APP");
@@ -218,7 +219,7 @@ class KeyRingTest {
   void staysClosedAfterRestoreToBeforeTheFirstKey() {
     KeyRing ring = server("a");
     create(ring, "app");
-    store.delete(KeyRows.COLLECTION, "app", row("app").revision(), deadline);
+    store.delete(KeyRows.COLLECTION.name(), "app", row("app").revision(), deadline);
     assertEquals(Set.of(), usable(ring));
     assertFalse(servesUnsigned(ring, true));
     assertFalse(servesUnsigned(server("a"), true));
@@ -276,7 +277,7 @@ class KeyRingTest {
 
   private String createAndLose(String name) {
     String id = create(server("a"), name);
-    store.delete(KeyRows.COLLECTION, name, row(name).revision(), deadline);
+    store.delete(KeyRows.COLLECTION.name(), name, row(name).revision(), deadline);
     return id;
   }
 

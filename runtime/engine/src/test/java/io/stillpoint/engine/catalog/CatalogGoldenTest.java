@@ -60,14 +60,14 @@ class CatalogGoldenTest {
   void tableIntent() {
     assertSameBytes(
         "table-intent.json",
-        new TableIntent("k", TableIntent.Kind.DELETE, TABLE, "left", day(2), null),
+        new TableIntent("k", TableIntent.Kind.DELETE, TABLE, "left", day(2), null, null),
         stored -> intent("DeleteTable", stored),
         TableIntent::payload);
     Json.Obj request = new Json.Obj(Map.of("TableName", new Json.Str("Music")));
     var update = new TableIntent.Update("UpdateTimeToLive", request, 4);
     assertSameBytes(
         "table-intent.update.json",
-        new TableIntent("k", TableIntent.Kind.UPDATE, TABLE, "left", day(2), update),
+        new TableIntent("k", TableIntent.Kind.UPDATE, TABLE, "left", day(2), update, null),
         stored -> intent("UpdateTable", stored),
         TableIntent::payload);
   }

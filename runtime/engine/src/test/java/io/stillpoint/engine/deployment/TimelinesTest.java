@@ -375,8 +375,9 @@ class TimelinesTest {
     first.deployment.verifier.refresh(deadline());
     first.close();
     VersionedKeyValueStore rows = home.database.coordination().keyValues();
-    long revision = rows.get(Timelines.COLLECTION, EXTRA, deadline()).orElseThrow().revision();
-    rows.delete(Timelines.COLLECTION, EXTRA, revision, deadline());
+    long revision =
+        rows.get(Timelines.COLLECTION.name(), EXTRA, deadline()).orElseThrow().revision();
+    rows.delete(Timelines.COLLECTION.name(), EXTRA, revision, deadline());
 
     start("first", copy).awaitRefusal(EXTRA, "is an outdated copy");
   }

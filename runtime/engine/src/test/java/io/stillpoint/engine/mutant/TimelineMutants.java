@@ -13,6 +13,11 @@ final class TimelineMutants {
   static List<Mutant> all() {
     return List.of(
         Mutant.ofEngine(
+                "resumes an intent that a restore has brought back",
+                "io.stillpoint.engine.table.lifecycle.RevivedIntentTest#doesNotRecreateADeletedTable",
+                "OPS-22/revived")
+            .edit("table/lifecycle/TableLifecycle.java", "intents.mayBeRevived(intent)", "false"),
+        Mutant.ofEngine(
                 "trusts a new address because its database has the last stamp",
                 TEST + "refusesCopyThatHasTheLatestStamp",
                 "OPS-17/fresh-copy")

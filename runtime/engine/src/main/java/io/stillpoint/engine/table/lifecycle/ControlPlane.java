@@ -130,7 +130,7 @@ public final class ControlPlane implements AutoCloseable {
         inventory,
         tables,
         jobs,
-        new TableLifecycle(backends, metadata, registry, placementRules, tables),
+        new TableLifecycle(backends, metadata, knownTimelines, registry, placementRules, tables),
         BackfillJobs.LEASE);
   }
 

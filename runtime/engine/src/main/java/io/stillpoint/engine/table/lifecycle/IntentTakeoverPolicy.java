@@ -26,7 +26,7 @@ final class IntentTakeoverPolicy {
   private final Metadata metadata;
   private final Duration takeoverDelay;
 
-  /** Keys of intents started here. A key stays until restart if another server completes it. */
+  /** Keys of the intents that were started here, until they are known to be complete. */
   private final Set<String> localIntents = ConcurrentHashMap.newKeySet();
 
   /** When this server first saw each remote intent, by key. */
@@ -38,12 +38,20 @@ final class IntentTakeoverPolicy {
     this.takeoverDelay = takeoverDelay;
   }
 
+  boolean isLocal(TableIntent intent) {
+    return localIntents.contains(intent.key());
+  }
+
+  Set<String> localKeys() {
+    return Set.copyOf(localIntents);
+  }
+
   void addLocal(TableIntent intent) {
     localIntents.add(intent.key());
   }
 
-  void removeLocal(TableIntent intent) {
-    localIntents.remove(intent.key());
+  void removeLocal(String key) {
+    localIntents.remove(key);
   }
 
   /**

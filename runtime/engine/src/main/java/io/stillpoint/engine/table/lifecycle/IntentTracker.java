@@ -6,6 +6,7 @@ import io.stillpoint.api.storage.StoredTable;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableIntent;
 import io.stillpoint.engine.catalog.TableIntents;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ final class IntentTracker {
   private static final Logger LOG = LoggerFactory.getLogger(IntentTracker.class);
 
   private final Metadata metadata;
+  private final KnownTimelines timelines;
   private final TableIntents intents;
   private final IntentTakeoverPolicy takeover;
   private final StepListener<TableLifecycle.Step> onStep;
@@ -49,9 +52,11 @@ final class IntentTracker {
   IntentTracker(
       EngineClock clock,
       Metadata metadata,
+      KnownTimelines timelines,
       StepListener<TableLifecycle.Step> onStep,
       Duration takeoverDelay) {
     this.metadata = metadata;
+    this.timelines = timelines;
     this.slow = new SlowWork<>(clock);
     this.intents = new TableIntents(metadata);
     this.takeover = new IntentTakeoverPolicy(clock, metadata, takeoverDelay);
@@ -128,7 +133,7 @@ final class IntentTracker {
     takeover.addLocal(intent);
     Optional<TableIntent> other = intents.begin(intent, deadline);
     if (other.isPresent()) {
-      takeover.removeLocal(intent);
+      takeover.removeLocal(intent.key());
     }
     return other;
   }
@@ -160,12 +165,29 @@ final class IntentTracker {
 
   /** Returns the active intents, and discards what it knows about completed ones. */
   List<TableIntent> refresh(Deadline deadline) {
+    // Copy first: the listing may miss an intent that a request is starting.
+    List<String> started =
+        takeover.localKeys().stream().filter(key -> !claimed.contains(key)).toList();
     List<TableIntent> active = active(deadline);
     takeover.retain(active);
     Set<String> keys = active.stream().map(TableIntent::key).collect(Collectors.toSet());
+    started.stream().filter(key -> !keys.contains(key)).forEach(takeover::removeLocal);
     slow.retain(keys);
     problems.keySet().retainAll(keys);
     return active;
+  }
+
+  /** Returns the timeline that a new intent records. */
+  @Nullable String timeline() {
+    return timelines.home();
+  }
+
+  /**
+   * Returns whether an intent may have ended once, and be active only because the metadata store
+   * was rolled back. The server that started an intent and has not seen it end knows better.
+   */
+  boolean mayBeRevived(TableIntent intent) {
+    return !takeover.isLocal(intent) && timelines.wasHomeRolledBackSince(intent.timeline());
   }
 
   /** Returns how long this server must wait before it may resume the intent. */
@@ -203,6 +225,6 @@ final class IntentTracker {
   /** Completes an intent. If this method throws, the intent may still be active. */
   void complete(TableIntent intent, String result, Deadline deadline) {
     intents.complete(intent, result, deadline);
-    takeover.removeLocal(intent);
+    takeover.removeLocal(intent.key());
   }
 }

@@ -77,7 +77,7 @@ final class TableAlteration {
       if (!attempt.shouldDefer(e)) {
         throw e;
       }
-      TableIntent intent = TableIntent.update(table, next, change);
+      TableIntent intent = TableIntent.update(table, next, change).onTimeline(intents.timeline());
       begin(intent, e);
       intents.defer(intent, attempt);
       return intent.toInfo();

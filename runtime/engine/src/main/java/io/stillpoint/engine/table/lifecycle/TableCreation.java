@@ -55,7 +55,8 @@ final class TableCreation {
   void create(TableDefinition definition, String instance, Deadline deadline) {
     String name = definition.name();
     TableIntent intent =
-        TableIntent.create(TableIntent.Kind.CREATE, definition, instance, Instant.EPOCH);
+        TableIntent.create(TableIntent.Kind.CREATE, definition, instance, Instant.EPOCH)
+            .onTimeline(intents.timeline());
     try {
       if (!begin(intent, deadline)) {
         throw TableErrors.exists(name);

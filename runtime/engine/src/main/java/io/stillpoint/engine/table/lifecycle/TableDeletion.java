@@ -88,7 +88,8 @@ final class TableDeletion {
     Deadline deadline = defaultDeadline();
     TableDefinition definition = table.definition();
     TableIntent intent =
-        TableIntent.create(TableIntent.Kind.DELETE, definition, table.instance(), due);
+        TableIntent.create(TableIntent.Kind.DELETE, definition, table.instance(), due)
+            .onTimeline(intents.timeline());
     try {
       Optional<TableIntent> other = intents.begin(intent, deadline);
       if (other.isPresent()) {

@@ -12,8 +12,10 @@ import io.stillpoint.engine.catalog.TableDirectory;
 import io.stillpoint.engine.catalog.TableErrors;
 import io.stillpoint.engine.catalog.TableInfo;
 import io.stillpoint.engine.catalog.TableIntent;
+import io.stillpoint.engine.catalog.TableLocator;
 import io.stillpoint.engine.catalog.UpdateRule;
 import io.stillpoint.engine.changelog.DeletedStreams;
+import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.format.table.TableDefinition;
@@ -30,6 +32,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates, updates and deletes tables in a way that survives a crash at any point (RT-11).
@@ -54,6 +58,7 @@ public final class TableLifecycle {
     COMPLETE
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(TableLifecycle.class);
   private static final Duration INTENT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -61,6 +66,7 @@ public final class TableLifecycle {
   private final PlacementRules placementRules;
 
   private final EngineClock clock;
+  private final TableLocator locator;
   private final IntentTracker intents;
   private final DeletedStreams deletedStreams;
   private final TableDeletion deletion;
@@ -73,12 +79,14 @@ public final class TableLifecycle {
   public TableLifecycle(
       BackendDirectory backends,
       Metadata metadata,
+      KnownTimelines timelines,
       NameRegistry registry,
       PlacementRules placementRules,
       TableDirectory tables) {
     this(
         backends,
         metadata,
+        timelines,
         registry,
         placementRules,
         tables,
@@ -95,6 +103,7 @@ public final class TableLifecycle {
   TableLifecycle(
       BackendDirectory backends,
       Metadata metadata,
+      KnownTimelines timelines,
       NameRegistry registry,
       PlacementRules placementRules,
       TableDirectory tables,
@@ -104,7 +113,8 @@ public final class TableLifecycle {
     this.placementRules = placementRules;
 
     this.clock = backends.clock();
-    this.intents = new IntentTracker(backends.clock(), metadata, onStep, takeoverDelay);
+    this.locator = tables.locator();
+    this.intents = new IntentTracker(backends.clock(), metadata, timelines, onStep, takeoverDelay);
     this.deletedStreams = new DeletedStreams(backends, metadata);
     this.deletion =
         new TableDeletion(backends, registry, tables, intents, deletedStreams, listeners);
@@ -299,7 +309,35 @@ public final class TableLifecycle {
     }
   }
 
+  /**
+   * Returns whether the instance has done its part of an intent, so that the rest must follow. If
+   * not, a revived intent could recreate a deleted table, undo a later update, or apply a rejected
+   * deletion.
+   */
+  private boolean isHalfDone(TableIntent intent, Deadline deadline) {
+    return switch (intent.kind()) {
+      case CREATE -> isIntact(intent, deadline);
+      case UPDATE -> false;
+      case DELETE -> !isIntact(intent, deadline);
+    };
+  }
+
+  private boolean isIntact(TableIntent intent, Deadline deadline) {
+    return locator
+        .describe(intent.instance(), intent.table(), deadline)
+        .filter(table -> table.isLive() && !table.isSealed())
+        .isPresent();
+  }
+
   private @Nullable Instant resume(TableIntent intent, Deadline deadline) {
+    if (intents.mayBeRevived(intent) && !isHalfDone(intent, deadline)) {
+      LOG.warn(
+          "{} for '{}' is not resumed, because the metadata store was rolled back.",
+          intent.operation(),
+          intent.definition().name());
+      intents.complete(intent, "given up", defaultDeadline());
+      return null;
+    }
     switch (intent.kind()) {
       case CREATE -> creation.resume(intent, deadline);
       case UPDATE -> alteration.resume(intent, deadline);

@@ -91,6 +91,7 @@ public final class TestEngine implements AutoCloseable {
             new TableLifecycle(
                 backends,
                 deployment.metadata,
+                deployment.knownTimelines,
                 registry,
                 deployment.placementRules,
                 tables,
