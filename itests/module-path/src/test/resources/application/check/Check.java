@@ -89,7 +89,7 @@ public final class Check {
     KnownDatabases databases = new KnownDatabases(state);
     HomeLocator homeLocator = new HomeLocator(backends, homeName, databases, noFolder);
     Metadata metadata = new Metadata(backends, homeName, homeLocator);
-    ServerRegistry servers = new ServerRegistry(backends, metadata, state);
+    ServerRegistry servers = new ServerRegistry(backends, metadata, noFolder, state);
     NameRegistry registry = new NameRegistry(metadata, databases);
     InstanceContents contents = new CatalogContents(metadata, registry);
     Timelines timelines = new Timelines(backends, metadata, servers, contents, noFolder, state);

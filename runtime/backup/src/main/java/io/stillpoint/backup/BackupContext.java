@@ -2,6 +2,7 @@ package io.stillpoint.backup;
 
 import io.stillpoint.backup.config.BackupStores;
 import io.stillpoint.backup.config.StoreOwner;
+import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.deployment.RecordSigner;
@@ -58,8 +59,18 @@ public record BackupContext(
     BackupStore store = store(job);
     if (job.get(BackupJob.Parameter.BUCKET) == null) {
       owner().require(store);
+    } else {
+      requireNoClone();
     }
     return store;
+  }
+
+  /** Throws a retryable {@link BackupException} while the home may be a clone. */
+  void requireNoClone() {
+    Optional<String> isolation = host.isolation();
+    if (isolation.isPresent()) {
+      throw new BackupException(isolation.get(), true, null);
+    }
   }
 
   /** Finds a table, unless it is being deleted or another table has taken its name. */

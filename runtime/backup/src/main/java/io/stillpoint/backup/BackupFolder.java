@@ -83,7 +83,7 @@ final class BackupFolder {
   void publish(Manifest manifest, String attempt, FencingToken token) {
     Bytes content = manifest.encode();
     String staged = folder + attempt + ".staged";
-    context.store(job).put(staged, content);
+    context.writableStore(job).put(staged, content);
     NewPublication publication =
         new NewPublication(
             publicationName(),

@@ -208,6 +208,7 @@ public final class BackupService implements AutoCloseable {
    * @throws BackupException if the store does not know the deployment, or it may still run
    */
   public void deleteDeployment(String id) {
+    context.requireNoClone();
     BackupStore store = stores().store();
     // The clock can only refuse. A deployment that does run saves its state again.
     boolean recent =

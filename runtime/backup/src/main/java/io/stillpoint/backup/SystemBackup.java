@@ -59,7 +59,9 @@ record SystemBackup(BackupContext context, BackupService service) {
         new BackupInfo.Origin(
             "archive", BackupInfo.Consistency.SNAPSHOT, window.source(time), false, time, null);
     BackupInfo info = job.describe(table, origin, size.entries(), size.bytes());
-    context.store(job).put(info.folder() + Manifest.FILE, new Manifest(info, List.of()).encode());
+    context
+        .writableStore(job)
+        .put(info.folder() + Manifest.FILE, new Manifest(info, List.of()).encode());
     context.catalog().add(job.require(Parameter.STORE), info);
     return true;
   }

@@ -80,7 +80,9 @@ record Invocation(
     if (words.isEmpty()
         || words.get(0).startsWith("-")
         || words.get(0).matches("[\\w+:]+://.*")
-        || !(exec || words.get(0).contains(":") || UNSCOPED_COMMANDS.contains(words.get(0)))) {
+        || !(exec
+            || words.get(0).contains(":")
+            || UNSCOPED_COMMANDS.contains(words.get(0).split(" ", 2)[0]))) {
       return LauncherOptions.parse(args);
     }
     return new Invocation(

@@ -155,6 +155,11 @@ final class MigrationJobs implements JobKind, AutoCloseable {
   }
 
   @Override
+  public boolean mayClaim() {
+    return context.host().isolation().isEmpty();
+  }
+
+  @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new MigrationJobHandler(context, Target.of(job));
   }

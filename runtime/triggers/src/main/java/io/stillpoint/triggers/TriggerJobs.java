@@ -33,6 +33,11 @@ record TriggerJobs(TriggerContext context, Consumer<String> wakeUp) implements J
   }
 
   @Override
+  public boolean mayClaim() {
+    return context.host().isolation().isEmpty();
+  }
+
+  @Override
   public JobHandler resume(Job job, JobHandler.Attempt attempt) {
     return new TriggerGate(context, job, () -> wakeUp.accept(job.id()));
   }

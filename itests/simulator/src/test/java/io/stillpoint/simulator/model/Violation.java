@@ -16,6 +16,8 @@ public final class Violation extends AssertionError {
     EFFECT,
     /** A loss of acknowledged writes is reported. */
     SILENT_LOSS,
+    /** A clone of the home leaves the original alone. */
+    ISOLATION,
     /** Without faults, requests succeed, jobs end, and each warning has a remedy that works. */
     LIVENESS
   }

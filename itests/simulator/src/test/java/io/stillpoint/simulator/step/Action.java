@@ -83,6 +83,7 @@ public enum Action implements StepKind {
       Actor.SIMULATOR,
       1,
       on -> on.target.deployment.functions().stopFor(Duration.ofSeconds(on.random().nextInt(40)))),
+  CLONE_HOME(Actor.SIMULATOR, 1, HomeClone::run),
   DUMP(Actor.SIMULATOR, 3, on -> on.faults.dumpAll()),
   SETTLE(Actor.SIMULATOR, 2, Simulation::settle),
   LEAP(Actor.SIMULATOR, 1, Simulation::leap);

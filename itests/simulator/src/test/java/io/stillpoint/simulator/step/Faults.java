@@ -313,6 +313,10 @@ final class Faults {
     homeIsMoving = false;
   }
 
+  boolean isHomeMoving() {
+    return homeIsMoving;
+  }
+
   boolean mayBeHome(Instance instance) {
     return instance == target().firstHome() || moveTargets.contains(instance);
   }

@@ -6,6 +6,7 @@ import io.stillpoint.migration.client.DynamoDbTransport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public final class Deployment {
   private final FunctionHost functions = new FunctionHost();
   private final Map<Instance, Database> databases = new EnumMap<>(Instance.class);
   private final List<Server> servers = new ArrayList<>();
+  private long sourceCalls;
 
   /**
    * Starts servers on empty databases.
@@ -43,6 +45,29 @@ public final class Deployment {
     for (int number = 1; number <= serverCount; number++) {
       servers.add(new Server(name + number, this));
     }
+  }
+
+  private Deployment(String name, Deployment original, Instance home) {
+    network = new Network(0.1, original.network.pageEntries());
+    store = original.store;
+    migrationSource = original.migrationSource;
+    settings = new HashMap<>(original.settings);
+    settings.put("home", home.toString());
+    databases.putAll(original.databases);
+    databases.put(home, databases.get(home).copyTo(name));
+    servers.add(new Server(name, this));
+  }
+
+  /**
+   * Starts a server on a copy of the home, with all other settings unchanged. No fault strikes it.
+   */
+  public Deployment cloneHome(String name, Instance home) {
+    return new Deployment(name, this, home);
+  }
+
+  /** Counts the calls to functions and to the source of migrations. */
+  public long outgoingCalls() {
+    return sourceCalls + functions.calls();
   }
 
   /** Starts a deployment that has only the settings and the backup store of this one. */
@@ -81,6 +106,7 @@ public final class Deployment {
 
   DynamoDbTransport transport() {
     return (address, target, body, maxBytes) -> {
+      sourceCalls++;
       Server source = migrationSource.servers.get(0);
       String operation = target.substring(target.indexOf('.') + 1);
       Optional<Response> response =

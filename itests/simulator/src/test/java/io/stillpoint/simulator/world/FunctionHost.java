@@ -30,6 +30,12 @@ public final class FunctionHost implements FunctionTransport {
 
   private Duration outageEnd = Duration.ZERO;
 
+  private long calls;
+
+  long calls() {
+    return calls;
+  }
+
   public void stopFor(Duration time) {
     outageEnd = kernel.elapsed().plus(time);
   }
@@ -46,6 +52,7 @@ public final class FunctionHost implements FunctionTransport {
   @Override
   public Reply post(Triggers.Definition target, Bytes event) throws IOException {
     lastCalls.put(target.url(), kernel.elapsed());
+    calls++;
     kernel.sleep(Duration.ofMillis(kernel.random().nextInt(200)));
     if (kernel.elapsed().compareTo(outageEnd) < 0) {
       throw new IOException("no connection");

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Carries the servers' calls to the databases and the backup store, and delays or breaks them. */
@@ -25,6 +26,7 @@ public final class Network {
   private final int pageEntries;
   private final List<Disruption> disruptions = new ArrayList<>();
   private BiConsumer<Server, Object> onCall = (server, destination) -> {};
+  private Consumer<Object> onWrite = destination -> {};
   private long calls;
   private Duration countingSince = Duration.ZERO;
 
@@ -69,6 +71,11 @@ public final class Network {
     onCall = listener;
   }
 
+  /** Sets what runs before each write, with its destination. */
+  public void onWrite(Consumer<Object> listener) {
+    onWrite = listener;
+  }
+
   public void add(Disruption disruption) {
     disruptions.add(disruption);
     disruption.servers().forEach(Server::refreshStatus);
@@ -108,6 +115,7 @@ public final class Network {
     if (has(Failure.UNREACHABLE, server, destination)) {
       throw new TransientException("Connection refused.");
     } else if (access == Access.WRITE) {
+      onWrite.accept(destination);
       disturbWrite(server, destination, effect);
     }
     T result = effect.get();

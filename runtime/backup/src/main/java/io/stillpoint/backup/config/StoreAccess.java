@@ -15,6 +15,9 @@ public sealed interface StoreAccess {
    */
   record Forked(OwnerToken own, OwnerToken stored, boolean newTimeline) implements StoreAccess {}
 
+  /** The home may be a clone, and the store that of its original. */
+  record Isolated(String reason) implements StoreAccess {}
+
   /** This deployment was detached from the one that uses the store, and has its table IDs. */
   record Detached(String original) implements StoreAccess {
     /** Returns the cause and the remedy, for the operator. */

@@ -119,6 +119,10 @@ public final class StoreOwner {
     OwnerToken stored = reading.stored();
     // A store inside the data folder was copied along with the deployment.
     if (!stores.settings().store().isPrivate()) {
+      Optional<String> isolation = host.isolation();
+      if (isolation.isPresent()) {
+        return new StoreAccess.Isolated(isolation.get());
+      }
       for (String former : own.deployments()) {
         if (!former.equals(reading.deployment()) && storedToken(store, former).isPresent()) {
           return new StoreAccess.Detached(former);
@@ -136,6 +140,10 @@ public final class StoreOwner {
       return;
     }
     recheck = null;
+    if (access instanceof StoreAccess.Isolated isolated) {
+      throw new BackupException(
+          "Backups and archives are waiting. " + isolated.reason(), true, null);
+    }
     throw new BackupException(
         access instanceof StoreAccess.Detached detached
             ? detached.describe()

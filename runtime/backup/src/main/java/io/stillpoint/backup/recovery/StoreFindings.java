@@ -60,7 +60,9 @@ public final class StoreFindings implements FindingSource {
   public List<Finding> findings() {
     BackupStore store = stores.store();
     StoreAccess access = owner.examine(store);
-    if (access instanceof StoreAccess.Detached detached) {
+    if (access instanceof StoreAccess.Isolated) {
+      return List.of();
+    } else if (access instanceof StoreAccess.Detached detached) {
       return List.of(new Finding(SUBJECT, detached.describe(), List.of()));
     }
     List<String> forks = Fork.keys(store, host.deploymentId());

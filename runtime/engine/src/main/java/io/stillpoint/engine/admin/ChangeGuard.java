@@ -54,7 +54,5 @@ public interface ChangeGuard {
       String instance, String location, StorageEngine storage, @Nullable CoordinationStore store);
 
   /** Returns why this server must not connect to an instance now, if so. Does not block. */
-  default Optional<String> openingProblem(String instance) {
-    return Optional.empty();
-  }
+  Optional<String> openingProblem(String instance);
 }

@@ -35,6 +35,7 @@ public final class IdentityGuard implements ChangeGuard {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final BackendDirectory backends;
+  private final CloneGuard cloneGuard;
   private final Metadata metadata;
   private final KnownDatabases databases;
   private final InstanceVerifier verifier;
@@ -46,11 +47,13 @@ public final class IdentityGuard implements ChangeGuard {
   public IdentityGuard(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
+      @Reference CloneGuard cloneGuard,
       @Reference KnownDatabases databases,
       @Reference InstanceVerifier verifier,
       @Reference ServerRegistry servers,
       @Reference Timelines timelines,
       @Reference InstanceContents contents) {
+    this.cloneGuard = cloneGuard;
     this.backends = backends;
     this.metadata = metadata;
     this.databases = databases;
@@ -150,5 +153,10 @@ public final class IdentityGuard implements ChangeGuard {
         ? Optional.of(
             "holds a copy of a table that is being swapped. Run swap:finish or swap:abort first.")
         : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> openingProblem(String instance) {
+    return cloneGuard.openingProblem(instance);
   }
 }

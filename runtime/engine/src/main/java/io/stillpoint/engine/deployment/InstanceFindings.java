@@ -52,6 +52,7 @@ public final class InstanceFindings implements FindingSource {
         .distinct()
         // Without the metadata store, nothing can be decided about the other instances.
         .filter(instance -> metadata.isHome(instance) || backends.isServing(metadata.home()))
+        .filter(instance -> timelines.exclusion(instance).isEmpty())
         .flatMap(instance -> examine(instance).stream())
         .toList();
   }

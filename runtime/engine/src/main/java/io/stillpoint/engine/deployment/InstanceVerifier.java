@@ -74,6 +74,11 @@ public final class InstanceVerifier {
     } else if (!metadata.isHome(name)) {
       requireVerifiedHome();
     }
+    Optional<String> excluded = timelines.exclusion(name);
+    if (excluded.isPresent()) {
+      backends.admission().decide(lease, Verdict.refused(excluded.get()));
+      return;
+    }
     Optional<String> outdated = FormatCheck.refusal(name, lease.service(), deadline);
     if (outdated.isPresent()) {
       backends.admission().reject(lease, outdated.get());
@@ -154,7 +159,7 @@ public final class InstanceVerifier {
     StoreIdentity bound = databases.boundStore().orElse(null);
     if (bound == null
         || StoreIdentity.read(store, deadline)
-            .filter(found -> found.continues(bound))
+            .filter(found -> found.continues(bound) || wasDetachedMeanwhile(found))
             .isPresent()) {
       return Optional.empty();
     }
@@ -163,6 +168,11 @@ public final class InstanceVerifier {
             databases.isHome(home)
                 ? (location.isEmpty() ? "its database" : location) + " does not hold it"
                 : "the home is now '" + home + "', which does not hold it"));
+  }
+
+  /** A server of a clone follows it to its new ID. A server of the original does not. */
+  private boolean wasDetachedMeanwhile(StoreIdentity found) {
+    return !found.detached().isEmpty() && timelines.wasOnPossibleClone();
   }
 
   /** Lets a database join this deployment, and returns a problem if it has joined another. */

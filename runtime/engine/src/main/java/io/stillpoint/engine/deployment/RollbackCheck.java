@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.Reference;
 
 /**
  * Warns of each database that was rolled back, until an operator acknowledges it, and of each whose
- * rollback would go unnoticed.
+ * rollback would go unnoticed. Also warns while the home may be a clone.
  */
 @Component(
     service = {HealthCheck.class, MetricSource.class},
@@ -40,6 +40,12 @@ public final class RollbackCheck implements HealthCheck, MetricSource {
 
   @Override
   public Result execute() {
+    if (timelines.unconfirmedMove().isPresent()) {
+      return new Result(
+          Result.Status.WARN,
+          CloneGuard.MAY_BE_CLONE
+              + " Other instances, triggers, migrations and backups wait. Run recover.");
+    }
     String warnings =
         instances().stream()
             .flatMap(

@@ -104,24 +104,25 @@ public final class ServerRegistry {
   public ServerRegistry(
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
+      @Reference ServerFolder folder,
       @Reference LocalState state) {
     this.metadata = metadata;
     LocalState.Section<Optional<String>> saved = state.text("server");
-    isNew = saved.get().isEmpty();
-    id = readId(saved);
-    backends
-        .services()
-        .identifyServer(id, instance -> new EpochMark(new InstanceNote(state, instance, "epoch")));
-  }
-
-  private static String readId(LocalState.Section<Optional<String>> saved) {
-    String id = saved.get().orElseGet(() -> UUID.randomUUID().toString().substring(0, 8));
+    LocalState.Section<FolderPlace> lastPlace =
+        state.section("folder", FolderPlace.CODEC, FolderPlace.UNKNOWN);
+    FolderPlace place = FolderPlace.of(folder.path());
+    // A copy of a data folder is another server, because the original may still run.
+    isNew = saved.get().isEmpty() || place.isCopyOf(lastPlace.get());
+    id = isNew ? UUID.randomUUID().toString().substring(0, 8) : saved.get().orElseThrow();
     try {
       saved.set(Optional.of(id));
+      lastPlace.setWithoutSync(place);
     } catch (AdminException e) {
       LOG.warn("The server's ID may change at the next start: {}", e.toString());
     }
-    return id;
+    backends
+        .services()
+        .identifyServer(id, instance -> new EpochMark(new InstanceNote(state, instance, "epoch")));
   }
 
   /** Returns this server's ID, which is kept in the {@link LocalState}. */

@@ -13,11 +13,13 @@ import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
 import io.stillpoint.engine.deployment.timeline.Timeline;
 import io.stillpoint.engine.deployment.timeline.Timeline.Cause;
+import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
 import io.stillpoint.engine.time.EngineClock;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.protocol.error.Throwables;
 import java.time.Instant;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +44,7 @@ final class TimelineCheck {
   private final InstanceContents contents;
   private final Timelines.Target target;
   private final Witness witness;
-  private final Probation probation;
+  private final PeerWatch peers;
   private final Deadline deadline;
 
   TimelineCheck(
@@ -52,7 +54,7 @@ final class TimelineCheck {
       InstanceContents contents,
       Timelines.Target target,
       Witness witness,
-      Probation probation,
+      PeerWatch peers,
       Deadline deadline) {
     this.clock = clock;
     this.metadata = metadata;
@@ -60,7 +62,7 @@ final class TimelineCheck {
     this.contents = contents;
     this.target = target;
     this.witness = witness;
-    this.probation = probation;
+    this.peers = peers;
     this.deadline = deadline;
   }
 
@@ -84,7 +86,7 @@ final class TimelineCheck {
     try {
       row = readRow();
     } catch (StorageException | ServiceException e) {
-      probation.restartTimer();
+      peers.restartTimer();
       return verifyByWitness(witness.get().orElseThrow(() -> e));
     }
     if (row == null) {
@@ -94,7 +96,7 @@ final class TimelineCheck {
     try {
       reading = read(row);
     } catch (StorageException e) {
-      probation.restartTimer();
+      peers.restartTimer();
       if (hasNewTimeline(row)) {
         return pending("Another server has started a new timeline.");
       }
@@ -121,7 +123,7 @@ final class TimelineCheck {
     } else {
       Reading reading = read(row);
       History chosen = branch(reading, Cause.CHOICE);
-      register(reading, reading.expected().seen(chosen).movedTo(target.address()).acknowledge());
+      register(reading, relocate(reading.expected(), chosen).seen(chosen).acknowledge());
     }
     return pending("An operator has chosen its database.");
   }
@@ -142,6 +144,25 @@ final class TimelineCheck {
     InstanceRecord acknowledged = reading.expected().acknowledge();
     register(reading, acknowledged);
     return acknowledged;
+  }
+
+  /** Changes the record of the home, provided that its move is still the given one. */
+  InstanceRecord amend(UnconfirmedMove move, UnaryOperator<InstanceRecord> change) {
+    VersionedRow row = readRow();
+    Reading reading = row == null ? null : read(row);
+    History found = reading == null ? null : reading.entry().history();
+    if (reading == null
+        || found == null
+        || !found.continues(reading.expected().history())
+        || !move.equals(reading.expected().move())) {
+      throw ServiceException.validation("The home has just changed. Run recover again.");
+    }
+    InstanceRecord next = change.apply(reading.expected().seen(found));
+    if (!next.history().equals(found)) {
+      reading.entry().replace(next.history(), now(), deadline);
+    }
+    register(reading, next);
+    return next;
   }
 
   private Verdict verifyByWitness(InstanceRecord last) {
@@ -169,6 +190,9 @@ final class TimelineCheck {
       throw e;
     } catch (StorageException e) {
       // A read-only database must still serve reads. The next check tries again.
+      if (isHome() && moveUnderAnotherName() != null) {
+        throw e;
+      }
       LOG.debug("Cannot stamp the instance '{}' yet: {}", target.name(), e.getMessage());
     }
     return Verdict.ADMITTED;
@@ -187,7 +211,23 @@ final class TimelineCheck {
       history = History.first(now());
       entry.replace(history, now(), deadline);
     }
-    createRow(InstanceRecord.first(history, target.address()));
+    InstanceRecord first = InstanceRecord.first(history, target.address());
+    createRow(isHome() ? first.withMove(moveUnderAnotherName()) : first);
+  }
+
+  /**
+   * Recognizes a clone that a server has given another instance name. Returns null if it is none.
+   */
+  private @Nullable UnconfirmedMove moveUnderAnotherName() {
+    for (var other : target.call(store -> Timelines.readAll(store, deadline)).entrySet()) {
+      InstanceRecord record = other.getValue();
+      History found = StampEntry.read(target.storage(), other.getKey(), deadline).history();
+      if (found != null && !other.getKey().equals(target.name())) {
+        return (isRegisteredAddress(record) ? record : record.appearedAt(target.address(), found))
+            .move();
+      }
+    }
+    return null;
   }
 
   private void createRow(InstanceRecord record) {
@@ -204,19 +244,19 @@ final class TimelineCheck {
   private Verdict verifyAddress(Reading reading, History found) {
     InstanceRecord record = reading.expected();
     if (!isRegisteredAddress(record)) {
-      probation.observe(target.address(), reading.registered(), found);
-      if (probation.hasSeenNewStamp()) {
+      peers.observe(target.address(), reading.registered(), found);
+      if (peers.hasSeenNewStamp()) {
         record = record.alsoAt(target.address());
       } else if (isUnusedByOthers() && !isReportedAsServing()) {
-        LOG.info("The instance '{}' has moved to {}", target.name(), target.describe());
-        record = record.movedTo(target.address());
+        LOG.info("The instance '{}' is now at {}", target.name(), target.describe());
+        record = relocate(record, found);
       } else {
         return pending("Its address is new, so another server must stamp the database first.");
       }
     }
     History latest = found.equals(record.history()) ? stampIfWritable(reading, found) : found;
     try {
-      register(reading, record.seen(latest));
+      register(reading, confirmIfEvident(record, found).seen(latest));
     } catch (StaleRevisionException e) {
       throw e;
     } catch (StorageException | ServiceException e) {
@@ -227,8 +267,25 @@ final class TimelineCheck {
       }
       witness.set(reading.expected());
     }
-    probation.end();
+    peers.end();
     return Verdict.ADMITTED;
+  }
+
+  private InstanceRecord relocate(InstanceRecord record, History found) {
+    return isHome() && !isRegisteredAddress(record)
+        ? record.appearedAt(target.address(), found)
+        : record.movedTo(target.address());
+  }
+
+  /** Spares the operator a decision if this server knows that the home is no clone. */
+  private InstanceRecord confirmIfEvident(InstanceRecord record, History found) {
+    UnconfirmedMove move = record.move();
+    boolean evident =
+        move != null
+            && !move.detaching()
+            && (move.from().contains(target.address())
+                || witness.vouchesFor(move, found, servers.id()));
+    return evident ? record.withMove(null) : record;
   }
 
   private History stampIfWritable(Reading reading, History found) {
@@ -246,10 +303,10 @@ final class TimelineCheck {
 
   /** Handles a database that lacks the expected stamp: a copy, or one that was rolled back. */
   private Verdict verifyDivergence(Reading reading) {
-    probation.observe(target.address(), reading.registered(), reading.entry().history());
+    peers.observe(target.address(), reading.registered(), reading.entry().history());
     // After a rollback of both, the heartbeats come from servers that use this very database.
     boolean sharedRollback = reading.isRolledBackWithStore();
-    boolean contested = !sharedRollback && probation.hasSeenHeartbeat();
+    boolean contested = !sharedRollback && peers.hasSeenHeartbeat();
     boolean unused = sharedRollback || isUnusedByOthers();
     if (!holdsData()) {
       return verifyEmptyInstance(reading, contested, unused);
@@ -304,7 +361,7 @@ final class TimelineCheck {
   private History branch(Reading reading, Cause cause) {
     History next = reading.expected().history().branch(reading.entry().history(), cause, now());
     reading.entry().replace(next, now(), deadline);
-    probation.end();
+    peers.end();
     return next;
   }
 
@@ -348,7 +405,7 @@ final class TimelineCheck {
   }
 
   private boolean isUnusedByOthers() {
-    return probation.isQuiet() || !target.call(this::hasOtherServers);
+    return peers.isQuiet() || !target.call(this::hasOtherServers);
   }
 
   /** Catches a server that is too slow to stamp. The reports in a copy of the home are stale. */

@@ -14,24 +14,24 @@ import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
 import io.stillpoint.engine.deployment.timeline.StampEntry;
 import io.stillpoint.engine.deployment.timeline.Timeline;
+import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
 import io.stillpoint.protocol.error.InstanceFailure;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Retry;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -49,14 +49,12 @@ public final class Timelines {
   public static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration MAX_STAMP_AGE = Duration.ofMinutes(1);
+  private static final int MAX_INSTANCES = 1_000;
 
   static final MetadataCollection COLLECTION = MetadataCollection.INSTANCES;
 
   /** A check starts over whenever another server stamps the instance at the same time. */
   private static final Retry RETRY = Retry.on(StaleRevisionException.class).atMost(20);
-
-  /** What precedes the path in a URL, such as {@code file://} or {@code jdbc:h2:}. */
-  private static final Pattern URL_SCHEME = Pattern.compile("(\\w+:)+(//)?");
 
   private final BackendDirectory backends;
   private final Metadata metadata;
@@ -67,7 +65,7 @@ public final class Timelines {
   private final Map<String, Tracked> instances = new ConcurrentHashMap<>();
 
   /** What this server remembers of an instance. The lock admits one check at a time. */
-  private record Tracked(Witness witness, Probation probation, Lock lock) {}
+  private record Tracked(Witness witness, PeerWatch peers, Lock lock) {}
 
   /**
    * The database to check.
@@ -168,7 +166,10 @@ public final class Timelines {
   /** Verifies and stamps an instance that is serving, and withdraws its admission if it fails. */
   public void review(String instance, Deadline deadline) {
     try (Lease<StorageEngine> lease = backends.lease(instance)) {
-      if (lease.properties().durable()) {
+      Optional<String> excluded = exclusion(instance);
+      if (excluded.isPresent()) {
+        backends.admission().decide(lease, Verdict.refused(excluded.get()));
+      } else if (lease.properties().durable()) {
         decide(lease, TimelineCheck::verify, deadline);
       }
     }
@@ -226,6 +227,45 @@ public final class Timelines {
     }
   }
 
+  /** Returns whether a check of an instance has passed since this server started. */
+  boolean wasVerified(String instance) {
+    Tracked known = instances.get(instance);
+    return known != null && known.witness().isFromThisRun();
+  }
+
+  /** Returns whether this server last used a home that may be a clone, even before it started. */
+  boolean wasOnPossibleClone() {
+    return tracked(metadata.home()).witness().get().map(InstanceRecord::move).isPresent();
+  }
+
+  /** Returns why the home may be a clone, if it may. Does not block. */
+  Optional<UnconfirmedMove> unconfirmedMove() {
+    return lastVerified(metadata.home()).map(InstanceRecord::move);
+  }
+
+  /** Returns why an instance must be left to the original of a cloned home. Does not block. */
+  Optional<String> exclusion(String instance) {
+    return metadata.isHome(instance)
+        ? Optional.empty()
+        : lastVerified(metadata.home()).flatMap(home -> CloneGuard.exclusion(home, instance));
+  }
+
+  /** Changes the record of the home, or fails if its move is no longer the given one. */
+  void amendHome(UnconfirmedMove move, UnaryOperator<InstanceRecord> change, Deadline deadline) {
+    try (Lease<StorageEngine> lease = backends.lease(metadata.home())) {
+      check(lease, check -> check.amend(move, change), deadline);
+    }
+  }
+
+  /** Returns the registered records, by instance. */
+  static Map<String, InstanceRecord> readAll(CoordinationStore store, Deadline deadline) {
+    Map<String, InstanceRecord> records = new TreeMap<>();
+    Rows.of(store)
+        .list(COLLECTION, "", MAX_INSTANCES, deadline)
+        .forEach(row -> records.put(row.key(), InstanceRecord.decode(row.value())));
+    return records;
+  }
+
   /** Applies a verdict before the next check begins, so that it cannot overwrite a later one. */
   private void decide(
       Lease<StorageEngine> lease, Function<TimelineCheck, Verdict> action, Deadline deadline) {
@@ -242,14 +282,7 @@ public final class Timelines {
   private <T> T check(
       Lease<StorageEngine> lease, Function<TimelineCheck, T> action, Deadline deadline) {
     Target target = target(lease);
-    Tracked known =
-        instances.computeIfAbsent(
-            target.name(),
-            name ->
-                new Tracked(
-                    new Witness(state, name, backends.clock()),
-                    new Probation(backends.clock()),
-                    new ReentrantLock()));
+    Tracked known = tracked(target.name());
     acquire(known.lock(), target.name(), deadline);
     try {
       return RETRY.call(
@@ -263,11 +296,21 @@ public final class Timelines {
                       contents,
                       target,
                       known.witness(),
-                      known.probation(),
+                      known.peers(),
                       deadline)));
     } finally {
       known.lock().unlock();
     }
+  }
+
+  private Tracked tracked(String instance) {
+    return instances.computeIfAbsent(
+        instance,
+        name ->
+            new Tracked(
+                new Witness(state, name, backends.clock()),
+                new PeerWatch(backends.clock()),
+                new ReentrantLock()));
   }
 
   private static void acquire(Lock lock, String instance, Deadline deadline) {
@@ -288,28 +331,8 @@ public final class Timelines {
     return new Target(
         instance,
         lease.service(),
-        address(instance),
+        Addresses.of(instance, servers.id(), folder),
         () -> metadata.leaseToVerify(instance.name()));
-  }
-
-  /**
-   * The same path names a different file on each server. A path within the data folder stays the
-   * same when the folder moves.
-   */
-  private String address(InstanceProperties instance) {
-    if (instance.updateMode() == UpdateMode.OVERLAPPING || folder == null) {
-      return instance.location();
-    }
-    return servers.id() + ":" + withoutFolder(instance.location(), folder);
-  }
-
-  /** Removes a folder from the start of the path in a location, which may be a URL. */
-  static String withoutFolder(String location, Path folder) {
-    Matcher scheme = URL_SCHEME.matcher(location);
-    int path = scheme.lookingAt() ? scheme.end() : 0;
-    return location.startsWith(folder + File.separator, path)
-        ? location.substring(0, path) + location.substring(path + folder.toString().length())
-        : location;
   }
 
   /** Formats a time for the operator. */

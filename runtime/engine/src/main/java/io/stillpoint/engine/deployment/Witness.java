@@ -1,7 +1,9 @@
 package io.stillpoint.engine.deployment;
 
 import io.stillpoint.engine.codec.RecordCodec;
+import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
 import io.stillpoint.engine.time.EngineClock;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,6 +28,8 @@ final class Witness {
 
   /** When this server started, or last saw a new stamp. */
   private volatile long stampedNanos;
+
+  private volatile boolean setInThisRun;
 
   Witness(LocalState state, String instance, EngineClock clock) {
     this.clock = clock;
@@ -53,5 +57,32 @@ final class Witness {
       stampedNanos = clock.nanoTime();
     }
     record.setWithoutSync(Optional.of(registered));
+    setInThisRun = true;
+  }
+
+  /** Returns whether this server has verified the instance since it started. */
+  boolean isFromThisRun() {
+    return setInThisRun && get().isPresent();
+  }
+
+  /**
+   * Returns whether this server has followed the home's database to its new address: it has kept
+   * running, or it was the last to use the database before the move. A copy of a data folder has a
+   * new server ID, and so has no mark.
+   */
+  boolean vouchesFor(UnconfirmedMove move, History found, String server) {
+    InstanceRecord last = get().orElse(null);
+    if (last == null || last.move() != null) {
+      return false;
+    }
+    History known = last.history();
+    boolean unbroken =
+        found.identity().equals(known.identity())
+            && found.current().equals(known.current())
+            && found.continues(known);
+    // One more, because a server can be killed between writing a stamp and remembering it.
+    boolean wasLastUser =
+        known.marks().containsKey(server) && move.stamp() <= known.stamp().number() + 1;
+    return unbroken && (setInThisRun || wasLastUser);
   }
 }

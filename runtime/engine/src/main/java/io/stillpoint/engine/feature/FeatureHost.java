@@ -18,6 +18,7 @@ import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.catalog.TableSizes;
 import io.stillpoint.engine.changelog.ChangeLogs;
 import io.stillpoint.engine.changelog.stream.StreamReader;
+import io.stillpoint.engine.deployment.CloneGuard;
 import io.stillpoint.engine.deployment.DeploymentId;
 import io.stillpoint.engine.deployment.KnownTimelines;
 import io.stillpoint.engine.deployment.Metadata;
@@ -55,6 +56,7 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = FeatureHost.class)
 public final class FeatureHost {
   private final BackendDirectory backends;
+  private final CloneGuard cloneGuard;
   private final Metadata metadata;
   private final DeploymentId deploymentId;
   private final KnownTimelines knownTimelines;
@@ -72,9 +74,11 @@ public final class FeatureHost {
       @Reference KnownTimelines knownTimelines,
       @Reference NameRegistry registry,
       @Reference DefinitionCache definitions,
+      @Reference CloneGuard cloneGuard,
       @Reference TableDirectory tables,
       @Reference ControlPlane control,
       @Reference SettingsSource settings) {
+    this.cloneGuard = cloneGuard;
     this.backends = backends;
     this.metadata = metadata;
     this.deploymentId = deploymentId;
@@ -271,5 +275,10 @@ public final class FeatureHost {
   /** Returns the timelines, to which the positions in change logs refer. */
   public KnownTimelines timelines() {
     return knownTimelines;
+  }
+
+  /** Returns why features must not act outside the home, which may be a clone. Does not block. */
+  public Optional<String> isolation() {
+    return cloneGuard.isolation();
   }
 }

@@ -92,4 +92,9 @@ public interface JobKind {
   default int maxActiveJobs() {
     return 8;
   }
+
+  /** Returns whether this server may claim jobs of the queue now. Must not block. */
+  default boolean mayClaim() {
+    return true;
+  }
 }

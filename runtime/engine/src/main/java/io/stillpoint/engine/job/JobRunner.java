@@ -231,7 +231,7 @@ public final class JobRunner implements AutoCloseable {
     claimScheduled.set(false);
     failed.values().removeIf(failure -> failure.retention().hasPassed());
     try {
-      while (hasCapacity()) {
+      while (kind.mayClaim() && hasCapacity()) {
         Optional<Claim> claim;
         try (Lease<CoordinationStore> store = metadata.lease()) {
           claim =

@@ -18,6 +18,6 @@ class AddressesTest {
     "/database/x, /database/x"
   })
   void addressesOmitTheDataFolder(String location, String address) {
-    assertEquals(address, Timelines.withoutFolder(location, Path.of("/data")));
+    assertEquals(address, Addresses.withoutFolder(location, Path.of("/data")));
   }
 }

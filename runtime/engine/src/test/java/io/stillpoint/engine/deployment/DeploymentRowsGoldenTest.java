@@ -58,4 +58,10 @@ class DeploymentRowsGoldenTest {
         stored -> MoveMarker.decode(new VersionedRow("store", "move", 7, stored)),
         MoveMarker::encode);
   }
+
+  @Test
+  void folderPlace() {
+    assertSameBytes(
+        "folder-place.json", new FolderPlace("/srv/data", "(dev=1,ino=2)"), FolderPlace.CODEC);
+  }
 }

@@ -22,6 +22,7 @@ public final class TestDeployment {
   public final NameRegistry registry;
   public final InstanceContents contents;
   public final Timelines timelines;
+  public final CloneGuard cloneGuard;
   public final KnownTimelines knownTimelines;
   public final InstanceVerifier verifier;
   public final DefinitionCache definitions;
@@ -34,11 +35,12 @@ public final class TestDeployment {
     databases = new KnownDatabases(state);
     homeLocator = new HomeLocator(backends, homeName, databases, folder);
     metadata = new Metadata(backends, homeName, homeLocator);
-    servers = new ServerRegistry(backends, metadata, state);
+    servers = new ServerRegistry(backends, metadata, folder, state);
     id = new DeploymentId(backends, metadata, databases);
     registry = new NameRegistry(metadata, databases);
     contents = new CatalogContents(metadata, registry);
     timelines = new Timelines(backends, metadata, servers, contents, folder, state);
+    cloneGuard = new CloneGuard(backends, metadata, homeLocator, timelines);
     knownTimelines = new KnownTimelines(backends, timelines);
     verifier =
         new InstanceVerifier(

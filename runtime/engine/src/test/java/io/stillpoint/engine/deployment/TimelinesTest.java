@@ -3,180 +3,35 @@ package io.stillpoint.engine.deployment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stillpoint.api.backend.BackendProperties;
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.api.bytes.Bytes;
-import io.stillpoint.api.coordination.CoordinationStore;
 import io.stillpoint.api.coordination.VersionedKeyValueStore;
-import io.stillpoint.api.error.TransientException;
-import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.api.storage.NewTable;
 import io.stillpoint.api.storage.Spaces;
 import io.stillpoint.api.storage.StorageEngine;
 import io.stillpoint.api.storage.StoredTable;
-import io.stillpoint.api.storage.TableId;
-import io.stillpoint.engine.backend.BackendDirectory;
-import io.stillpoint.engine.backend.settings.SettingsSource;
-import io.stillpoint.engine.catalog.NameRegistry;
-import io.stillpoint.engine.catalog.TableDirectory;
-import io.stillpoint.engine.catalog.TableRegistration;
-import io.stillpoint.engine.deployment.timeline.History;
 import io.stillpoint.engine.deployment.timeline.Timeline;
-import io.stillpoint.engine.job.JobMonitor;
-import io.stillpoint.engine.table.lifecycle.ControlPlane;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.engine.testing.TestBackend;
-import io.stillpoint.engine.testing.TestClock;
-import io.stillpoint.engine.testing.Waits;
 import io.stillpoint.format.table.SystemTables;
 import io.stillpoint.format.table.TableDefinition;
 import io.stillpoint.protocol.error.ServiceException;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Copies and rolls back the databases of running servers. SQLite files stand in for shared
- * databases, and the instance {@code extra} holds a table unless a test says otherwise.
- */
+/** Tests which database may serve an instance. */
 @Tag("OPS-17")
 @Tag("ci")
-class TimelinesTest {
-  private static final String HOME = "local";
-  private static final String EXTRA = "extra";
-  private static final TableRegistration TABLE =
-      new TableRegistration("000000000000", "Orders", new TableId(UUID.randomUUID()), EXTRA);
-
-  @TempDir Path folder;
-
-  private final TestClock clock = new TestClock();
-  private final List<TestBackend> databases = new ArrayList<>();
-  private final List<Server> running = new CopyOnWriteArrayList<>();
-  private volatile boolean storeIsDown;
-  private Address home;
-  private Address extra;
-  private Server first;
-
-  /** A place at which servers find a database. Tests replace the database behind their backs. */
-  private final class Address {
-    final String name;
-    volatile TestBackend database;
-
-    Address(String name, TestBackend database) {
-      this.name = name;
-      this.database = database;
-    }
-  }
-
-  private final class Server implements AutoCloseable {
-    final BackendDirectory backends = new BackendDirectory(false, clock);
-    final TestDeployment deployment;
-    final NameRegistry registry;
-    final InstanceFindings recovery;
-    final JobMonitor jobs;
-    final ControlPlane control;
-
-    Server(String dataFolder, Address homeAt, Address extraAt, UpdateMode extraMode) {
-      running.add(this);
-      deployment =
-          TestDeployment.on(
-              backends, new SettingsSource(Map.of("home", HOME)), folder.resolve(dataFolder));
-      registry = deployment.registry;
-      TableDirectory tables =
-          TableDirectory.of(backends, deployment.metadata, registry, Duration.ofSeconds(5));
-      jobs = new JobMonitor(backends, deployment.metadata);
-      control =
-          new ControlPlane(
-              backends,
-              deployment.metadata,
-              deployment.verifier,
-              deployment.servers,
-              deployment.timelines,
-              deployment.knownTimelines,
-              registry,
-              deployment.definitions,
-              deployment.placementRules,
-              deployment.inventory,
-              tables,
-              jobs);
-      recovery =
-          new InstanceFindings(
-              backends, deployment.metadata, deployment.servers, deployment.timelines);
-      TestBackend homeView = TestBackend.forwardingTo(() -> homeAt.database);
-      Map<String, Object> homeProperties = properties(HOME, homeAt, UpdateMode.OVERLAPPING);
-      backends.services().addCoordination(shared(homeView.coordination()), homeProperties);
-      backends.services().addStorage(homeView.storage(), homeProperties);
-      backends
-          .services()
-          .addStorage(
-              TestBackend.forwardingTo(() -> extraAt.database).storage(),
-              properties(EXTRA, extraAt, extraMode));
-    }
-
-    History history(String instance) {
-      return deployment.timelines.history(instance).orElseThrow();
-    }
-
-    boolean warns(String instance) {
-      return deployment.timelines.unacknowledgedRollback(instance).isPresent();
-    }
-
-    Server awaitServing() {
-      await("both instances serve", () -> backends.isServing(HOME) && backends.isServing(EXTRA));
-      return this;
-    }
-
-    void awaitRefusal(String instance, String reason) {
-      await(
-          "[OPS-17/refused] " + instance + " " + reason,
-          () -> backends.admission().refusal(instance).orElse("").contains(reason));
-      assertFalse(backends.isServing(instance));
-    }
-
-    void stamp(String instance) {
-      deployment.timelines.review(instance, deadline());
-    }
-
-    @Override
-    public void close() {
-      control.close();
-      jobs.close();
-      backends.close();
-      running.remove(this);
-    }
-  }
-
-  @BeforeEach
-  void startWithTable() {
-    home = new Address("home", empty());
-    extra = new Address("extra", empty());
-    first = start("first", extra).awaitServing();
-    first.registry.add(TABLE, deadline());
-  }
-
-  @AfterEach
-  void stop() {
-    running.forEach(Server::close);
-    databases.forEach(TestBackend::close);
-  }
+class TimelinesTest extends TimelineFixture {
 
   @Test
   void admitsSecondServerThatKnowsTheDatabaseByAnotherAddress() {
@@ -461,104 +316,17 @@ class TimelinesTest {
     new Server("second", home, own, UpdateMode.EXCLUSIVE).awaitRefusal(EXTRA, "another database");
   }
 
-  private Server start(String dataFolder, Address extraAt) {
-    return new Server(dataFolder, home, extraAt, UpdateMode.OVERLAPPING);
-  }
+  @Test
+  void refusesToAcknowledgeRollbackThatThePlanDidNotShow() throws IOException {
+    extra.database = outdatedCopy(extra, EXTRA);
+    await("the rollback is reported", () -> first.warns(EXTRA));
+    Timeline shown = first.awaitServing().history(EXTRA).current();
+    Runnable acknowledge = first.recovery.findings().get(0).remedies().get(0).action();
 
-  /** Skips ahead only while the condition is unmet, and slowly enough for every server to act. */
-  private void await(String what, BooleanSupplier condition) {
-    Waits.await(
-        what,
-        () -> {
-          if (condition.getAsBoolean()) {
-            return true;
-          }
-          running.forEach(TimelinesTest::stampServingInstances);
-          clock.advance(Duration.ofMillis(200));
-          return false;
-        });
-  }
+    extra.database = outdatedCopy(extra, EXTRA);
+    await("another timeline has begun", () -> !first.history(EXTRA).current().equals(shown));
 
-  private static void stampServingInstances(Server server) {
-    for (String instance : List.of(HOME, EXTRA)) {
-      try {
-        server.stamp(instance);
-      } catch (ServiceException | TransientException e) {
-        // The instance is not serving.
-      }
-    }
-  }
-
-  private static String problem(Server server) {
-    return server.backends.instances().get(0).problem().orElse("");
-  }
-
-  private TestBackend empty() {
-    return open(folder.resolve(UUID.randomUUID() + ".db"));
-  }
-
-  private TestBackend copyOf(TestBackend database) throws IOException {
-    Path file = folder.resolve(UUID.randomUUID() + ".db");
-    database.copies().copyTo(file, bytes -> {});
-    return open(file);
-  }
-
-  /** Copies a database, and then stamps the original twice, since a stamp may be under way. */
-  private TestBackend outdatedCopy(Address address, String instance) throws IOException {
-    TestBackend copy = copyOf(address.database);
-    first.stamp(instance);
-    first.stamp(instance);
-    return copy;
-  }
-
-  private TestBackend open(Path file) {
-    databases.add(TestBackend.inFile(file));
-    return databases.get(databases.size() - 1);
-  }
-
-  private static TestBackend readOnly(TestBackend database) {
-    return database.before(
-        "commit",
-        deadline -> {
-          throw new TransientException("The database is read-only.");
-        });
-  }
-
-  /** Makes a SQLite store know of the other servers, and fail on demand. */
-  private CoordinationStore shared(CoordinationStore store) {
-    return (CoordinationStore)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {CoordinationStore.class},
-            (self, method, arguments) -> {
-              if (storeIsDown) {
-                throw new TransientException("The metadata store is down.");
-              } else if (method.getName().equals("hasOtherServers")) {
-                return running.size() > 1;
-              }
-              try {
-                return method.invoke(store, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
-  }
-
-  private static Map<String, Object> properties(String instance, Address at, UpdateMode mode) {
-    return Map.of(
-        BackendProperties.INSTANCE,
-        instance,
-        BackendProperties.CONTRACT,
-        BackendProperties.CONTRACT_VERSION,
-        BackendProperties.DURABLE,
-        true,
-        BackendProperties.UPDATE_MODE,
-        mode.name(),
-        BackendProperties.LOCATION,
-        at.name);
-  }
-
-  private static Deadline deadline() {
-    return Deadline.after(Duration.ofSeconds(30));
+    assertThrows(ServiceException.class, acknowledge::run);
+    assertTrue(first.warns(EXTRA));
   }
 }

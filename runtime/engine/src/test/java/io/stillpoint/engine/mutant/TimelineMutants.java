@@ -6,12 +6,23 @@ import java.util.List;
 /** Mutants that let a copy of a database serve, or overlook a rollback. */
 final class TimelineMutants {
   private static final String TEST = "io.stillpoint.engine.deployment.TimelinesTest#";
+  private static final String CLONE = "io.stillpoint.engine.deployment.ClonedHomeTest#";
   private static final String CHECK = "deployment/TimelineCheck.java";
 
   private TimelineMutants() {}
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.ofEngine(
+                "takes a clone of the home for a move",
+                CLONE + "isolatesNewServerOnClone",
+                "OPS-23/isolated")
+            .edit(CHECK, "return evident ?", "return move != null ?"),
+        Mutant.ofEngine(
+                "takes a copy of a data folder for the same server",
+                CLONE + "isolatesCloneWithCopyOfDataFolder",
+                "OPS-23/isolated")
+            .edit("deployment/ServerRegistry.java", "place.isCopyOf(lastPlace.get())", "false"),
         Mutant.ofEngine(
                 "resumes an intent that a restore has brought back",
                 "io.stillpoint.engine.table.lifecycle.RevivedIntentTest#doesNotRecreateADeletedTable",
@@ -21,7 +32,7 @@ final class TimelineMutants {
                 "trusts a new address because its database has the last stamp",
                 TEST + "refusesCopyThatHasTheLatestStamp",
                 "OPS-17/fresh-copy")
-            .edit(CHECK, "if (probation.hasSeenNewStamp()) {", "if (found != null) {"),
+            .edit(CHECK, "if (peers.hasSeenNewStamp()) {", "if (found != null) {"),
         Mutant.ofEngine(
                 "lets a copy take over while the other server restarts",
                 TEST + "keepsRefusingCopyAtTheSameAddressWhileTheOtherServerRestarts",

@@ -79,6 +79,11 @@ public record History(
     return new History(randomId(), List.of(first), Stamp.after(0), Map.of());
   }
 
+  /** Returns this history as that of another database, so that the original cannot pass for it. */
+  public History withNewIdentity() {
+    return new History(randomId(), timelines, Stamp.after(stamp.number()), marks);
+  }
+
   public Timeline current() {
     return timelines.get(timelines.size() - 1);
   }

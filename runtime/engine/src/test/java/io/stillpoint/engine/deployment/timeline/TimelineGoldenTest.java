@@ -31,7 +31,17 @@ class TimelineGoldenTest {
   void instanceRecord() {
     assertSameFields(
         "instance-record.json",
-        new InstanceRecord(HISTORY, Set.of("db:5432"), 12, "t1"),
+        new InstanceRecord(HISTORY, Set.of("db:5432"), 12, "t1", null, Set.of()),
+        InstanceRecord::decode,
+        InstanceRecord::encode);
+  }
+
+  @Test
+  void instanceRecordOfClone() {
+    UnconfirmedMove move = new UnconfirmedMove(Set.of("original:5432"), 7, true);
+    assertSameFields(
+        "instance-record.clone.json",
+        new InstanceRecord(HISTORY, Set.of("db:5432"), 12, "t1", move, Set.of("extra")),
         InstanceRecord::decode,
         InstanceRecord::encode);
   }

@@ -116,6 +116,7 @@ public final class TestEngine implements AutoCloseable {
             deployment.knownTimelines,
             registry,
             deployment.definitions,
+            deployment.cloneGuard,
             tables,
             control,
             settings);

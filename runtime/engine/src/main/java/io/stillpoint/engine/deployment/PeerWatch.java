@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * database. It compares no clocks: a server counts as live if it changes the record. Not
  * thread-safe.
  */
-final class Probation {
+final class PeerWatch {
   /** How long the record must stay unchanged to show that no server sees its timeline. */
   private static final Duration QUIET_PERIOD = Timelines.INTERVAL.multipliedBy(3);
 
@@ -27,7 +27,7 @@ final class Probation {
 
   private record Start(String address, String timeline, long heartbeats, long stamp) {}
 
-  Probation(EngineClock clock) {
+  PeerWatch(EngineClock clock) {
     this.clock = clock;
     quiet = clock.after(QUIET_PERIOD);
   }

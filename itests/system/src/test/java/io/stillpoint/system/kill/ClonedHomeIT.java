@@ -1,0 +1,196 @@
+package io.stillpoint.system.kill;
+
+import static io.stillpoint.system.kill.Workloads.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.system.PostgresServers;
+import io.stillpoint.system.Waits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
+
+/**
+ * Starts a staging server on a clone of production's home. Production has the table Orders with a
+ * trigger on its home, the table Far on the instance {@code other}, and a shared backup store. It
+ * stays stopped meanwhile, so that whatever touches these is the clone.
+ */
+@Tag("OPS-23")
+class ClonedHomeIT {
+  @TempDir Path folder;
+  private final String clone = TestServer.createDatabase();
+  private TestFunction function;
+  private TestDeployment production;
+  private Map<Path, FileTime> storedFiles;
+
+  @BeforeEach
+  void cloneProduction() throws Exception {
+    function = new TestFunction();
+    production = new TestDeployment(folder);
+    ServerProcess server = production.join();
+    server.command(
+        "instance:add other --backend postgres user=postgres database=%s %s"
+            .formatted(production.vendorDatabase, production.vendorAccess()));
+    server.command("setting:set place.Far=other");
+    server.command("setting:set backup.store=" + folder.resolve("store"));
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
+      createTable(sdk, "Far");
+      createTable(sdk, "Orders");
+      sdk.updateTable(
+          table ->
+              table
+                  .tableName("Orders")
+                  .streamSpecification(
+                      stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
+      sdk.updateContinuousBackups(
+          table ->
+              table
+                  .tableName("Orders")
+                  .pointInTimeRecoverySpecification(on -> on.pointInTimeRecoveryEnabled(true)));
+      Waits.untilRestorable(sdk, "Orders", Instant.now());
+    }
+    server.command("trigger:create Orders --url " + function.url());
+    server.stop();
+    TestServer.dropDatabase(clone);
+    TestServer.endSessions(production.home);
+    TestServer.endSessions(production.vendorDatabase);
+    TestServer.execute("postgres", "CREATE DATABASE " + clone + " TEMPLATE " + production.home);
+    storedFiles = listStore();
+  }
+
+  @AfterEach
+  void stop() {
+    production.close();
+    function.close();
+    TestServer.dropDatabase(clone);
+  }
+
+  @Test
+  void touchesNothingOfProductionBeforeOrAfterItIsDetached() throws Exception {
+    try (ServerProcess staging = startOnClone("pg")) {
+      put(staging, "Orders", 1);
+      await(
+          "an attempt to archive",
+          () -> staging.shell("health:check").contains("Backups and archives are waiting"));
+      assertProductionUntouched();
+
+      staging.command(
+          "recover --yes --choose deployment/clone=detach --choose table/Far=abandon --discard-writes");
+      staging.stop();
+    }
+    try (ServerProcess staging = startOnClone("pg");
+        DynamoDbClient sdk = Workloads.connect(staging)) {
+      put(staging, "Orders", 2);
+      createTable(sdk, "Far");
+      Waits.untilRestorable(sdk, "Orders", Instant.now());
+
+      assertTrue(staging.command("recover").contains("Nothing needs recovery."));
+      assertProductionUntouched();
+    }
+  }
+
+  @Test
+  void takesOverOnceTheMoveIsConfirmed() throws Exception {
+    try (ServerProcess moved = startOnClone("pg");
+        DynamoDbClient sdk = Workloads.connect(moved)) {
+      put(moved, "Orders", 1);
+
+      moved.command("recover --yes --choose deployment/clone=move");
+
+      await("the trigger", () -> function.processed.contains(1L));
+      put(moved, "Far", 1);
+      Waits.untilRestorable(sdk, "Orders", Instant.now());
+    }
+  }
+
+  @Test
+  @Tag("ci")
+  void recognizesCloneUnderAnotherInstanceName() throws Exception {
+    try (ServerProcess staging = startOnClone("main")) {
+      assertTrue(staging.shell("recover").contains("deployment/clone"));
+      assertProductionUntouched();
+    }
+  }
+
+  private ServerProcess startOnClone(String instance) throws Exception {
+    List<String> connection = new ArrayList<>(PostgresServers.instanceConfig(clone));
+    connection.set(0, "instance=" + instance);
+    return ServerProcess.start(
+        folder.resolve("staging"),
+        Map.of(
+            "io.stillpoint.postgres-" + instance + ".cfg",
+            connection,
+            "stillpoint.cfg",
+            List.of("home=" + instance, "masterKey=file:" + folder.resolve("master.key"))));
+  }
+
+  private static void createTable(DynamoDbClient sdk, String name) throws Exception {
+    sdk.createTable(
+        table ->
+            table
+                .tableName(name)
+                .billingMode("PAY_PER_REQUEST")
+                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+                .attributeDefinitions(
+                    AttributeDefinition.builder().attributeName("id").attributeType("S").build()));
+    await(
+        name,
+        () ->
+            sdk.describeTable(table -> table.tableName(name))
+                .table()
+                .tableStatusAsString()
+                .equals("ACTIVE"));
+  }
+
+  private static void put(ServerProcess server, String table, long value) {
+    Map<String, AttributeValue> item =
+        Map.of("id", AttributeValue.fromS("a"), "n", AttributeValue.fromN(Long.toString(value)));
+    try (DynamoDbClient sdk = Workloads.connect(server)) {
+      sdk.putItem(put -> put.tableName(table).item(item));
+    }
+  }
+
+  private void assertProductionUntouched() throws Exception {
+    assertEquals(List.of(), function.processed);
+    assertEquals(storedFiles, listStore());
+    try (Connection connection = TestServer.connect("postgres");
+        Statement statement = connection.createStatement();
+        ResultSet sessions =
+            statement.executeQuery(
+                "SELECT 1 FROM pg_stat_activity WHERE backend_type = 'client backend' AND datname IN ('%s', '%s')"
+                    .formatted(production.home, production.vendorDatabase))) {
+      assertFalse(sessions.next(), "The clone is connected to a database of production");
+    }
+  }
+
+  private Map<Path, FileTime> listStore() throws IOException {
+    Map<Path, FileTime> files = new HashMap<>();
+    try (Stream<Path> paths = Files.walk(folder.resolve("store"))) {
+      for (Path path : paths.toList()) {
+        files.put(path, Files.getLastModifiedTime(path));
+      }
+    }
+    return files;
+  }
+}

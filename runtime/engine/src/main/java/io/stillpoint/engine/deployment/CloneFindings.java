@@ -1,0 +1,141 @@
+package io.stillpoint.engine.deployment;
+
+import io.stillpoint.api.coordination.CoordinationStore;
+import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Finding;
+import io.stillpoint.engine.admin.Finding.Consent;
+import io.stillpoint.engine.admin.Finding.Remedy;
+import io.stillpoint.engine.admin.FindingSource;
+import io.stillpoint.engine.backend.BackendDirectory;
+import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
+import io.stillpoint.support.concurrent.Wait;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Lets an operator say whether a home at a new address has moved or is a clone (OPS-23). */
+@Component
+public final class CloneFindings implements FindingSource {
+  private static final String SUBJECT = "deployment/clone";
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final Metadata metadata;
+  private final BackendDirectory backends;
+  private final InstanceContents contents;
+  private final Timelines timelines;
+  private final DeploymentId id;
+  private final OriginalsDeclarations declarations;
+
+  @Activate
+  public CloneFindings(
+      @Reference BackendDirectory backends,
+      @Reference Metadata metadata,
+      @Reference Timelines timelines,
+      @Reference InstanceContents contents,
+      @Reference DeploymentId id,
+      @Reference OriginalsDeclarations declarations) {
+    this.backends = backends;
+    this.contents = contents;
+    this.metadata = metadata;
+    this.timelines = timelines;
+    this.id = id;
+    this.declarations = declarations;
+  }
+
+  @Override
+  public Finding.Area area() {
+    return Finding.Area.INSTANCES;
+  }
+
+  @Override
+  public List<Finding> findings() {
+    return timelines.unconfirmedMove().map(this::describe).stream().toList();
+  }
+
+  private Finding describe(UnconfirmedMove move) {
+    Remedy detach =
+        new Remedy(
+            "detach",
+            "Makes this copy a deployment of its own. It keeps the tables of its home, and gives up"
+                + " the original's other databases, triggers, migrations and backup store.",
+            move.detaching() ? Consent.ROUTINE : Consent.CHOICE,
+            () -> detach(move));
+    if (move.detaching()) {
+      return new Finding(SUBJECT, "The detachment of this clone was interrupted.", List.of(detach));
+    }
+    Remedy confirm =
+        new Remedy(
+            "move",
+            "Takes over the other databases, the triggers, the migrations and the backup store."
+                + " Choose this only if no server will use the database at the old address again.",
+            Consent.CHOICE,
+            () -> confirm(move));
+    return new Finding(
+        SUBJECT,
+        "%s It was registered at %s."
+            .formatted(CloneGuard.MAY_BE_CLONE, String.join(" and ", new TreeSet<>(move.from()))),
+        List.of(confirm, detach));
+  }
+
+  private void confirm(UnconfirmedMove move) {
+    timelines.amendHome(move, home -> home.withMove(null), deadline());
+    awaitInstances();
+  }
+
+  /** The rest of the plan may need the instances that open now, and reports those that do not. */
+  private void awaitInstances() {
+    List<String> needed =
+        contents.instancesWithTables(deadline()).stream()
+            .filter(instance -> timelines.exclusion(instance).isEmpty())
+            .toList();
+    Wait.until(deadline(), POLL_INTERVAL, () -> needed.stream().allMatch(backends::isServing));
+  }
+
+  /** The clone stays isolated until the last step, and each step can be repeated. */
+  private void detach(UnconfirmedMove move) {
+    requireAlone();
+    Map<String, InstanceRecord> registered = metadata.call(Timelines::readAll);
+    Set<String> kept = new HashSet<>();
+    Set<String> disowned = new HashSet<>();
+    registered.forEach(
+        (name, record) -> {
+          if (record.addresses().stream().allMatch(Addresses::isInDataFolder)) {
+            kept.add(name);
+          } else if (!metadata.isHome(name)) {
+            disowned.add(name);
+          }
+        });
+    UnconfirmedMove begun = new UnconfirmedMove(move.from(), move.stamp(), true);
+    timelines.amendHome(move, home -> home.withMove(begun).disowning(disowned), deadline());
+    // First under the old ID, while the signatures of the plugins and operators still hold.
+    declarations.withdraw(kept);
+    id.renew(deadline());
+    declarations.withdraw(kept);
+    requireAlone();
+    timelines.amendHome(
+        begun, home -> home.withMove(null).seen(home.history().withNewIdentity()), deadline());
+    awaitInstances();
+  }
+
+  /** Another server would act under the original's ID until it noticed the new one. */
+  private void requireAlone() {
+    if (metadata.call(CoordinationStore::hasOtherServers)) {
+      throw new AdminException(
+          "Other servers use this copy. Stop them, and run recover again. In a new copy, the"
+              + " original's servers can count for 20 seconds.");
+    }
+  }
+
+  private static Deadline deadline() {
+    return Deadline.after(TIMEOUT);
+  }
+}

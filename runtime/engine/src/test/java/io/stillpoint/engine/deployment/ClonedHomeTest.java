@@ -1,0 +1,253 @@
+package io.stillpoint.engine.deployment;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.api.backend.UpdateMode;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.testing.Remedies;
+import io.stillpoint.postgres.database.Address;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Starts servers on a home at a new address. All of them are given the original's {@code extra}.
+ */
+@Tag("OPS-23")
+@Tag("ci")
+class ClonedHomeTest extends TimelineFixture {
+  private static final String SUBJECT = "deployment/clone";
+
+  @Test
+  void isolatesNewServerOnClone() throws IOException {
+    Server staging = startOn("staging", cloneHome());
+
+    assertIsolated(staging);
+    assertEquals(
+        List.of(SUBJECT + "=move CHOICE", SUBJECT + "=detach CHOICE"),
+        Remedies.offered(findings(staging)));
+    assertEquals(List.of(), staging.recovery.findings());
+  }
+
+  @Test
+  void staysIsolatedAfterRestart() throws IOException {
+    Address clone = cloneHome();
+    startOn("staging", clone).close();
+
+    assertIsolated(startOn("staging", clone));
+  }
+
+  @Test
+  void isolatesSecondServerOnCloneUnderAnotherHostName() throws IOException {
+    Address clone = cloneHome();
+    startOn("staging", clone);
+
+    assertIsolated(startOn("second", new Address("alias", clone.database)));
+  }
+
+  @Test
+  void isolatesCloneWithCopyOfDataFolder() throws IOException {
+    first.close();
+    copyDataFolder();
+
+    assertIsolated(startOn("staging", cloneHome()));
+  }
+
+  @Test
+  void isolatesFormerServerOnCloneThatOthersHaveUsedSince() throws IOException {
+    start("former", extra).awaitServing().close();
+    first.stamp(HOME);
+    first.stamp(HOME);
+
+    assertIsolated(startOn("former", cloneHome()));
+  }
+
+  @Test
+  void staysIsolatedAfterOutdatedCloneIsAccepted() throws IOException {
+    Address clone = new Address("clone", outdatedCopy(home, HOME));
+    copyDataFolder();
+    Server staging = new Server("staging", clone, extra, UpdateMode.OVERLAPPING);
+    staging.awaitRefusal(HOME, "is an outdated copy");
+    assertTrue(staging.deployment.cloneGuard.openingProblem(EXTRA).isPresent());
+
+    Remedies.apply(staging.recovery, "instance/local", "accept");
+
+    assertIsolated(staging);
+  }
+
+  @Test
+  void needsNoOperatorWhenServerFollowsItsHome() throws IOException {
+    first.close();
+
+    assertNotIsolated(startOn("first", cloneHome()));
+  }
+
+  @Test
+  void needsNoOperatorForAnotherHostNameOfLiveHome() {
+    assertNotIsolated(startOn("second", new Address("alias", home.database)));
+  }
+
+  @Test
+  void endsIsolationWhenLastUserOfTheHomeArrives() throws IOException {
+    first.close();
+    Address moved = cloneHome();
+    Server early = startOn("early", moved);
+    assertIsolated(early);
+
+    startOn("first", moved);
+
+    assertNotIsolated(early.awaitServing());
+  }
+
+  @Test
+  void endsIsolationWhenServerFindsTheDatabaseAtItsOldAddress() {
+    first.close();
+    Server early = startOn("early", new Address("alias", home.database));
+    assertIsolated(early);
+
+    startOn("late", home);
+
+    assertNotIsolated(early.awaitServing());
+  }
+
+  @Test
+  void confirmedMoveEndsIsolationOfAllServers() throws IOException {
+    first.close();
+    Address moved = cloneHome();
+    Server one = startOn("one", moved);
+    Server other = startOn("other", moved);
+
+    Remedies.apply(findings(one), SUBJECT, "move");
+
+    assertNotIsolated(one);
+    assertNotIsolated(other.awaitServing());
+  }
+
+  @Test
+  void detachesOnceOtherServerHasStoppedAndLetsItRejoin() throws IOException {
+    Address clone = cloneHome();
+    Server staging = startOn("staging", clone);
+    Server second = startOn("second", clone);
+    assertThrows(AdminException.class, () -> Remedies.apply(findings(staging), SUBJECT, "detach"));
+    second.close();
+
+    Remedies.apply(findings(staging), SUBJECT, "detach");
+
+    assertDetached(staging);
+    assertDetached(startOn("second", clone));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void canOnlyFinishInterruptedDetachment(int failingCall) throws IOException {
+    Address clone = cloneHome();
+    Server staging = startOn("staging", clone);
+    AtomicInteger calls = new AtomicInteger();
+    CloneFindings crashing =
+        findings(
+            staging,
+            kept -> {
+              if (calls.incrementAndGet() == failingCall) {
+                throw new AdminException("Crashed");
+              }
+            });
+    assertThrows(AdminException.class, () -> Remedies.apply(crashing, SUBJECT, "detach"));
+    staging.close();
+
+    Server restarted = startOn("staging", clone);
+
+    assertIsolated(restarted);
+    assertEquals(List.of(SUBJECT + "=detach ROUTINE"), Remedies.offered(findings(restarted)));
+    Remedies.applyRoutine(findings(restarted));
+    assertDetached(restarted);
+  }
+
+  @Test
+  void isolatesDetachedCloneThatIsRefreshedFromTheOriginal() throws IOException {
+    Address clone = cloneHome();
+    Server staging = startOn("staging", clone);
+    Remedies.apply(findings(staging), SUBJECT, "detach");
+
+    clone.database = copyOf(home.database);
+    staging.stamp(HOME);
+
+    assertTrue(staging.deployment.cloneGuard.isolation().isPresent());
+  }
+
+  @Test
+  void keepsTwoLiveBranchesApart() throws IOException {
+    Address clone = cloneHome();
+    Server second = start("second", extra).awaitServing();
+    Server staging = startOn("staging", clone);
+    second.close();
+    long known = second.history(HOME).stamp().number();
+    await("the clone is ahead", () -> staging.history(HOME).stamp().number() > known + 10);
+
+    new Server("second", clone, extra, UpdateMode.OVERLAPPING).awaitRefusal(HOME, "outdated copy");
+
+    assertIsolated(staging);
+    assertNotIsolated(first);
+    assertFalse(first.warns(HOME) || first.warns(EXTRA));
+  }
+
+  private Address cloneHome() throws IOException {
+    return new Address("clone", copyOf(home.database));
+  }
+
+  private void copyDataFolder() throws IOException {
+    Files.copy(
+        folder.resolve("first/data/state.json"),
+        Files.createDirectories(folder.resolve("staging/data")).resolve("state.json"));
+  }
+
+  private Server startOn(String dataFolder, Address homeAt) {
+    Server server = new Server(dataFolder, homeAt, extra, UpdateMode.OVERLAPPING);
+    await("the home serves", () -> server.backends.isServing(HOME));
+    return server;
+  }
+
+  private static CloneFindings findings(Server server) {
+    return findings(server, kept -> {});
+  }
+
+  private static CloneFindings findings(Server server, OriginalsDeclarations declarations) {
+    return new CloneFindings(
+        server.backends,
+        server.deployment.metadata,
+        server.deployment.timelines,
+        server.deployment.contents,
+        server.deployment.id,
+        declarations);
+  }
+
+  private void assertIsolated(Server server) {
+    assertTrue(server.deployment.cloneGuard.isolation().isPresent(), "[OPS-23/isolated]");
+    assertLeavesExtraAlone(server, "may be a clone");
+  }
+
+  private void assertDetached(Server server) {
+    assertEquals(Optional.empty(), server.deployment.cloneGuard.isolation());
+    assertNotEquals(first.deployment.id.get(deadline()), server.deployment.id.get(deadline()));
+    assertLeavesExtraAlone(server, "from which this one was cloned");
+  }
+
+  private static void assertLeavesExtraAlone(Server server, String reason) {
+    assertTrue(server.deployment.cloneGuard.openingProblem(EXTRA).isPresent());
+    server.awaitRefusal(EXTRA, reason);
+  }
+
+  private static void assertNotIsolated(Server server) {
+    assertEquals(Optional.empty(), server.deployment.cloneGuard.isolation());
+    assertEquals(List.of(), findings(server.awaitServing()).findings());
+  }
+}
