@@ -44,10 +44,6 @@ public final class OperatorRevoke extends ShellCommand {
   /** An administrator cannot lock out one who has more grants. */
   @Override
   protected Set<Permission> requiredGrants() {
-    return require(operatorService).list().stream()
-        .filter(operator -> operator.name().equals(name))
-        .findAny()
-        .map(Operators.Operator::permissions)
-        .orElse(Set.of());
+    return require(operatorService).permissionsOf(name);
   }
 }

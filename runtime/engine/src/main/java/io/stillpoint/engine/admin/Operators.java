@@ -27,6 +27,12 @@ public interface Operators {
   /** Lists the credentials by name, as this server last knew them if the metadata store is down. */
   List<Operator> list();
 
+  /**
+   * Returns the permissions of all that {@link #revoke} would end. After a restore, that can be
+   * more than is listed.
+   */
+  Set<Permission> permissionsOf(String name);
+
   /** Learns of the other servers' changes now, unless the metadata store is down. Never fails. */
   void refresh();
 

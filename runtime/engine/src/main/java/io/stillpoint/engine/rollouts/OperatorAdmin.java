@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -89,6 +90,16 @@ public final class OperatorAdmin implements Operators {
     return store.known().content().operators().values().stream()
         .sorted(Comparator.comparing(Operator::name))
         .toList();
+  }
+
+  @Override
+  public Set<Permission> permissionsOf(String name) {
+    refresh();
+    return store.allVersions().stream()
+        .flatMap(record -> record.operators().values().stream())
+        .filter(operator -> operator.name().equals(name))
+        .flatMap(operator -> operator.permissions().stream())
+        .collect(Collectors.toSet());
   }
 
   @Override

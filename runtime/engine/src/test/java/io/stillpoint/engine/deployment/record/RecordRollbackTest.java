@@ -14,6 +14,7 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.admin.Operators.Operator;
+import io.stillpoint.engine.admin.Permission;
 import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
@@ -139,6 +140,15 @@ class RecordRollbackTest {
     revoke(other, "second");
     assertEquals(Set.of("lost"), operators(first), "[OPS-22/withdrawal]");
     assertEquals(Set.of("later"), operators(other), "[OPS-22/withdrawal]");
+  }
+
+  @Test
+  void revokesOperatorOfOtherBranchUnderItsPermissions() throws IOException {
+    DeploymentStore other = diverge();
+    assertEquals(
+        Set.of(Permission.VIEW), new OperatorAdmin(engine.backends, first).permissionsOf("later"));
+    revoke(first, "later");
+    assertEquals(Set.of("old"), operators(other));
   }
 
   @Test
@@ -275,7 +285,9 @@ class RecordRollbackTest {
   }
 
   private static void add(DeploymentStore server, String name) {
-    server.update(record -> record.withOperator(name, new Operator(name, Set.of(), Instant.EPOCH)));
+    server.update(
+        record ->
+            record.withOperator(name, new Operator(name, Set.of(Permission.VIEW), Instant.EPOCH)));
   }
 
   private void revoke(DeploymentStore server, String name) {
