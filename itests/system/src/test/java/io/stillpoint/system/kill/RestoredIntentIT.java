@@ -23,7 +23,7 @@ class RestoredIntentIT {
       deployment.restoreHome();
       assertTrue(deployment.remote(0, leaked, "table:list").contains("revoked"));
       server.command("operator:revoke ada");
-      server.command("recover --yes");
+      server.command("recover", "--yes");
 
       server.command("setting:set streamShards=2");
       assertTrue(server.command("key:list").contains("newer"));

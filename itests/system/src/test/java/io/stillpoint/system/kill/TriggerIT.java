@@ -191,7 +191,7 @@ class TriggerIT {
 
       awaitAll();
       await("the report", () -> server.shell("health:check").contains("writes that are gone"));
-      server.command("recover --yes");
+      server.command("recover", "--yes");
       assertFalse(server.command("trigger:list").contains("writes that are gone"));
     }
   }
