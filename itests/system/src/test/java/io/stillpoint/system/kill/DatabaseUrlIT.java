@@ -94,7 +94,7 @@ class DatabaseUrlIT {
     ServerProcess server = servers.start(first, servers.newDatabase());
     GenericHomeIT.createTable(server, "Music");
     server.stop();
-    assertExits("recover", () -> startBriefly(servers.newDatabase()));
+    assertWaits("recover", servers.newDatabase());
   }
 
   @Test
@@ -103,7 +103,7 @@ class DatabaseUrlIT {
     ServerProcess server = servers.start(first, Map.of());
     GenericHomeIT.createTable(server, "Music");
     server.stop();
-    assertExits("home:move", () -> startBriefly(servers.newDatabase()));
+    assertExits("home:move", () -> servers.start(first, servers.newDatabase()));
     server.start();
     GenericHomeIT.assertTables(server, List.of("Music"));
   }
@@ -112,7 +112,7 @@ class DatabaseUrlIT {
   @Tag("slow")
   void namesUnreachableDatabase() throws Exception {
     String address = "127.0.0.1:" + ServerProcess.freePort();
-    assertExits(address, () -> startBriefly("postgres://app@" + address + "/tables"));
+    assertWaits(address, "postgres://app@" + address + "/tables");
   }
 
   @Test
@@ -123,8 +123,10 @@ class DatabaseUrlIT {
     servers.start(second, Map.of("STILLPOINT_DATABASE", url)).awaitOutput("(--master-key)");
   }
 
-  private void startBriefly(String url) throws Exception {
-    servers.start(first, Map.of("STILLPOINT_DATABASE", url, "STILLPOINT_START_TIMEOUT", "30"));
+  private void assertWaits(String reason, String url) throws Exception {
+    try (ServerProcess server = ServerProcess.startUntil(first, reason, "--database=" + url)) {
+      assertFalse(server.output().contains("serves DynamoDB requests"), server::output);
+    }
   }
 
   private static void assertExits(String explanation, Executable start) {

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -48,6 +49,9 @@ public final class ServerProcess implements AutoCloseable {
   private final List<String> outputLines = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> dumped = new CompletableFuture<>();
   private Process process;
+
+  /** Recognizes the line of output for which a start waits. */
+  private Predicate<String> awaited = line -> line.startsWith(BANNER_PREFIX);
 
   private ServerProcess(Path data, int port, List<String> prefix, Map<String, String> environment) {
     this.data = data;
@@ -84,6 +88,15 @@ public final class ServerProcess implements AutoCloseable {
   public static ServerProcess start(Path data, List<String> prefix, Map<String, String> environment)
       throws IOException, InterruptedException {
     ServerProcess server = new ServerProcess(data, freePort(), prefix, environment);
+    server.start();
+    return server;
+  }
+
+  /** Starts a server that cannot become ready, and waits until it prints the reason. */
+  static ServerProcess startUntil(Path data, String reason, String option) throws Exception {
+    ServerProcess server = new ServerProcess(data, freePort(), List.of(), Map.of());
+    server.options = List.of("--data=" + data, option);
+    server.awaited = line -> line.contains(reason);
     server.start();
     return server;
   }
@@ -152,7 +165,7 @@ public final class ServerProcess implements AutoCloseable {
         new BufferedReader(new InputStreamReader(from.getInputStream(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         outputLines.add(line);
-        if (line.startsWith(BANNER_PREFIX)) {
+        if (awaited.test(line)) {
           serving.complete(true);
         } else if (line.startsWith(DUMP_END_PREFIX)) {
           dumped.complete(null);
