@@ -89,7 +89,7 @@ class ConsoleIT {
   @Tag("OPS-19")
   void addsInstanceAndFollowsItsRollout() throws Exception {
     browser.open(admin.address());
-    visit("Backends", "Add instance");
+    visit("Backends", "etc/io.stillpoint.sqlite-local.cfg");
     browser.click("Add instance");
     signIn(
         AdminClient.parse(

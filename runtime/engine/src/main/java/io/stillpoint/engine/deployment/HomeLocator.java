@@ -241,7 +241,7 @@ public final class HomeLocator {
   private ServiceException lost(Hop via, String cause) {
     String text =
         via.marker().state() == State.MOVED
-            ? "The metadata store has moved to the instance '%s'. %s See instance:diag, and compare etc/ with that of the server that moved it."
+            ? "The metadata store has moved to the instance '%s'. %s If instance:list lacks that instance or shows an old address, copy its file from etc/ of the server that moved the store."
             : "A move of the metadata store from the instance '%s' was interrupted. %s Start the server that ran home:move.";
     String message =
         text.formatted(via.marker().peer(), cause) + " If that database is lost, run recover.";
