@@ -2,6 +2,7 @@ package io.stillpoint.console.server;
 
 import static io.stillpoint.console.command.Services.require;
 
+import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.Services;
 import io.stillpoint.console.command.ShellCommand;
@@ -41,7 +42,7 @@ public final class HomeMove extends ShellCommand {
     try {
       rollout = require(configurationService, Services.Provider.PLUGIN_MANAGER).adoptHome(target);
     } catch (AdminException e) {
-      return moved + e.getMessage() + " Then repeat this command.";
+      throw CommandException.failed(moved + e.getMessage() + " Then repeat this command.");
     }
     if (rollout.isEmpty()) {
       return moved + "Set home=" + target + " in etc/stillpoint.cfg on any other servers.";

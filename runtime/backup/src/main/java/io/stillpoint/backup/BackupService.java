@@ -403,6 +403,10 @@ public final class BackupService implements AutoCloseable {
 
   /** Rejects a store that the other running servers cannot reach. */
   public void requireSharedStore() {
+    Optional<String> awaited = stores().awaitedStore();
+    if (awaited.isPresent()) {
+      throw new BackupException(awaited.get(), true, null);
+    }
     if (stores().settings().store().isPrivate()
         && context.host().metadata().call(CoordinationStore::hasOtherServers)) {
       throw new BackupException(

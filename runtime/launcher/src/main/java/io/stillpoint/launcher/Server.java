@@ -12,10 +12,15 @@ import io.stillpoint.launcher.framework.StartupPlugins;
 import io.stillpoint.launcher.framework.StartupProgress;
 import io.stillpoint.launcher.log.ServerLog;
 import io.stillpoint.launcher.log.Terminal;
+import io.stillpoint.plugins.Owner;
+import io.stillpoint.plugins.config.Definition;
 import io.stillpoint.plugins.config.ServerOptions;
 import io.stillpoint.server.config.Development;
+import io.stillpoint.server.config.ServerKeys;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -137,9 +142,25 @@ final class Server {
     return new LaunchException(e.status(), message.toString());
   }
 
+  /** Returns the instances and settings that this start's options own. */
+  private List<Definition> optionDefinitions() {
+    List<Definition> definitions = new ArrayList<>(invocation.deployment().definitions());
+    if (invocation.dev()) {
+      definitions.add(
+          Definition.ofSettings(
+              Owner.option("--dev"),
+              ServerKeys.PID,
+              Map.of("instantTables", "true", "encryptedAtRest", "true")));
+    } else if (invocation.instantTables()) {
+      definitions.add(
+          Definition.ofSettings(
+              Owner.option("--instant-tables"), ServerKeys.PID, Map.of("instantTables", "true")));
+    }
+    return definitions;
+  }
+
   private Map<String, String> frameworkProperties() {
-    Map<String, String> settings =
-        new HashMap<>(ServerOptions.toProperties(invocation.deployment().definitions()));
+    Map<String, String> settings = new HashMap<>(ServerOptions.toProperties(optionDefinitions()));
     invocation
         .port()
         .ifPresent(port -> settings.put("stillpoint.http.port", Integer.toString(port)));
@@ -148,7 +169,7 @@ final class Server {
         .corsOrigins()
         .ifPresent(origins -> settings.put("stillpoint.http.corsOrigins", origins));
     invocation.monitoring().addTo(settings);
-    settings.put("stillpoint.instantTables", Boolean.toString(invocation.instantTables()));
+
     settings.put(Readiness.NO_AUTH, Boolean.toString(invocation.noAuth()));
     settings.put(Development.ENABLED, Boolean.toString(invocation.dev()));
     signInToken.ifPresent(token -> settings.put(Development.SIGN_IN_TOKEN, token));

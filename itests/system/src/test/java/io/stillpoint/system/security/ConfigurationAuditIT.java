@@ -38,19 +38,32 @@ class ConfigurationAuditIT {
 
   @ParameterizedTest
   @CsvSource({
-    "etc/stillpoint.cfg, slowRequestMillis=soon, slowRequestMillis=500, done",
-    "etc/io.stillpoint.backup.cfg, gzipLevel=x, gzipLevel=2, done",
-    "etc/io.stillpoint.http.cfg, maxConnections=many, maxConnections=500, failed",
-    "etc/io.stillpoint.admin.cfg, itemExplorer=maybe, itemExplorer=false, failed"
+    "etc/stillpoint.cfg, slowRequestMillis=soon, slowRequestMillis=500",
+    "etc/io.stillpoint.backup.cfg, gzipLevel=x, gzipLevel=2"
   })
-  void recordsWhetherComponentAcceptsChange(
-      String file, String invalid, String valid, String resultOfDeletion) throws IOException {
+  void recordsInvalidSettingsAsFailedWithoutStartingToApplyThem(
+      String file, String invalid, String valid) throws IOException {
+    save(file, invalid);
+    assertResults(file, "failed");
+    save(file, valid);
+    assertResults(file, "failed", "started", "done");
+    Files.delete(data.resolve(file));
+    assertResults(file, "failed", "started", "done", "started", "done");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "etc/io.stillpoint.http.cfg, maxConnections=many, maxConnections=500",
+    "etc/io.stillpoint.admin.cfg, itemExplorer=maybe, itemExplorer=false"
+  })
+  void recordsWhetherListenerAcceptsChange(String file, String invalid, String valid)
+      throws IOException {
     save(file, invalid);
     assertResultOfChange(file, 1, "failed");
     save(file, valid);
     assertResultOfChange(file, 2, "done");
     Files.delete(data.resolve(file));
-    assertResultOfChange(file, 3, resultOfDeletion);
+    assertResultOfChange(file, 3, "failed");
   }
 
   @Test
@@ -83,6 +96,13 @@ class ConfigurationAuditIT {
     int records = 2 * change;
     Waits.until(file + " has " + records + " records", () -> results(file).size() >= records);
     assertEquals(List.of("started", expected), results(file).stream().skip(records - 2).toList());
+  }
+
+  private static void assertResults(String file, String... expected) {
+    Waits.until(
+        file + " has " + expected.length + " records",
+        () -> results(file).size() >= expected.length);
+    assertEquals(List.of(expected), results(file));
   }
 
   private static List<String> results(String file) {

@@ -125,6 +125,13 @@ public record BackupSettings(
                 + ". Correct the location, or remove those keys.");
   }
 
+  /** Returns the part of a configuration that is about the backup store. */
+  static Map<String, String> storeKeys(Map<String, String> configuration) {
+    Map<String, String> store = new HashMap<>(configuration);
+    store.keySet().removeIf(key -> !key.startsWith(LocationKeys.STORE.location().key()));
+    return store;
+  }
+
   private static List<SecretReference> encryptionKeys(SettingValues values) {
     List<SecretReference> secrets = values.get(ENCRYPTION_KEYS);
     if (secrets.isEmpty() && values.mentions(ENCRYPTION_KEYS)) {

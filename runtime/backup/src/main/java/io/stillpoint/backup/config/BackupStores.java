@@ -7,6 +7,8 @@ import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.DirectoryStore;
 import io.stillpoint.backup.store.S3Connector;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.backend.OptionalBundle;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.config.ConfigurationProperties;
@@ -17,12 +19,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,15 +43,19 @@ public final class BackupStores {
   private final Path dataFolder;
   private final S3Connector s3;
   private final ConfigurationTracker status;
+  private final BooleanSupplier deploymentMaySetStore;
   private volatile @Nullable BackupSettings settings;
   private volatile @Nullable String problem;
+  private volatile boolean storeIsSet;
 
   @Activate
-  public BackupStores(BundleContext context, Map<String, ?> configuration) {
+  public BackupStores(
+      BundleContext context, Map<String, ?> configuration, @Reference Deployment deployment) {
     this(
         Path.of(Objects.requireNonNullElse(context.getProperty("stillpoint.data"), ".")),
         configuration,
         onFirstUse(context),
+        () -> deployment.learn().map(BackupStores::declaresStore).orElse(true),
         context);
   }
 
@@ -55,10 +63,12 @@ public final class BackupStores {
       Path dataFolder,
       Map<String, ?> configuration,
       S3Connector s3,
+      BooleanSupplier deploymentMaySetStore,
       @Nullable BundleContext context) {
     status = new ConfigurationTracker(context, BackupSettings.PID);
     this.dataFolder = dataFolder;
     this.s3 = s3;
+    this.deploymentMaySetStore = deploymentMaySetStore;
     configure(configuration);
   }
 
@@ -75,7 +85,7 @@ public final class BackupStores {
 
   /** Creates the stores without OSGi. The connector may be null if no location is on S3. */
   public static BackupStores of(Path dataFolder, Map<String, ?> configuration, S3Connector s3) {
-    return new BackupStores(dataFolder, configuration, s3, null);
+    return new BackupStores(dataFolder, configuration, s3, () -> false, null);
   }
 
   @Modified
@@ -91,6 +101,7 @@ public final class BackupStores {
     try {
       BackupSettings parsed = BackupSettings.of(configuration, dataFolder);
       settings = parsed;
+      storeIsSet = !BackupSettings.storeKeys(configuration).isEmpty();
       problem = null;
       Optional<String> ignored = parsed.ignoredKeys(configuration);
       ignored.ifPresent(warning -> LOG.warn("{}: {}", BackupSettings.FILE, warning));
@@ -112,6 +123,23 @@ public final class BackupStores {
   /** Returns why the latest configuration was rejected. */
   public Optional<String> problem() {
     return Optional.ofNullable(problem);
+  }
+
+  /**
+   * Returns why nothing may be written to the default store yet. A new server has that store until
+   * it has caught up, although the deployment may declare another. Blocks.
+   */
+  public Optional<String> awaitedStore() {
+    return !storeIsSet && deploymentMaySetStore.getAsBoolean()
+        ? Optional.of(
+            "This server does not have the deployment's backup settings yet; see health:check.")
+        : Optional.empty();
+  }
+
+  private static boolean declaresStore(Deployment.Declarations declarations) {
+    return declarations.current().get(Declaration.Settings.keyOf(BackupSettings.PID))
+            instanceof Declaration.Settings declared
+        && !BackupSettings.storeKeys(declared.values()).isEmpty();
   }
 
   public BackupSettings settings() {

@@ -7,7 +7,6 @@ import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +50,7 @@ public final class SharedBackupSettings implements SharedSettings {
   @Override
   public void probe(Map<String, String> before, Map<String, String> after) {
     requireSecrets(after);
-    if (!storeKeys(before).equals(storeKeys(after))) {
+    if (!BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
       try {
         stores.probe(BackupSettings.of(after, dataFolder).store());
       } catch (BackupException e) {
@@ -59,12 +58,6 @@ public final class SharedBackupSettings implements SharedSettings {
             "The test of the backup store failed, and nothing was saved: " + e.getMessage());
       }
     }
-  }
-
-  private static Map<String, String> storeKeys(Map<String, String> values) {
-    Map<String, String> store = new HashMap<>(values);
-    store.keySet().removeIf(key -> !key.startsWith(LocationKeys.STORE.location().key()));
-    return store;
   }
 
   private void requireSecrets(Map<String, String> values) {

@@ -15,7 +15,10 @@ public sealed interface StoreAccess {
    */
   record Forked(OwnerToken own, OwnerToken stored, boolean newTimeline) implements StoreAccess {}
 
-  /** The home may be a clone, and the store that of its original. */
+  /**
+   * The home may be a clone, and the store that of its original. Or the server is new, and has only
+   * the default store so far.
+   */
   record Isolated(String reason) implements StoreAccess {}
 
   /** This deployment was detached from the one that uses the store, and has its table IDs. */

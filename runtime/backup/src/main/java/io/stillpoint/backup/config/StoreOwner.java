@@ -44,13 +44,15 @@ public final class StoreOwner {
    * What the two stores held.
    *
    * @param newTimeline whether the home has left the timeline of its own token
+   * @param awaitedStore why the store may not be the deployment's
    */
   private record Reading(
       String deployment,
       Optional<VersionedRow> row,
       OwnerToken own,
       OwnerToken stored,
-      boolean newTimeline) {}
+      boolean newTimeline,
+      Optional<String> awaitedStore) {}
 
   public StoreOwner(FeatureHost host, BackupStores stores) {
     this.host = host;
@@ -101,6 +103,8 @@ public final class StoreOwner {
   }
 
   private Reading read(BackupStore store) {
+    // Before anything blocks, so that the answer is about the store that the caller has opened.
+    Optional<String> awaitedStore = stores.awaitedStore();
     String deployment = host.deploymentId();
     // The file first: the row is then at least as new, unless another history wrote the file.
     OwnerToken stored = storedToken(store, deployment).orElse(OwnerToken.NONE);
@@ -111,12 +115,15 @@ public final class StoreOwner {
     OwnerToken last = row.isPresent() ? own : stored;
     boolean newTimeline =
         metadata.isHome(last.home()) && timelines.superseded(Set.of()).contains(last.timeline());
-    return new Reading(deployment, row, own, stored, newTimeline);
+    return new Reading(deployment, row, own, stored, newTimeline, awaitedStore);
   }
 
   private StoreAccess judge(BackupStore store, Reading reading) {
     OwnerToken own = reading.own();
     OwnerToken stored = reading.stored();
+    if (reading.awaitedStore().isPresent()) {
+      return new StoreAccess.Isolated(reading.awaitedStore().get());
+    }
     // A store inside the data folder was copied along with the deployment.
     if (!stores.settings().store().isPrivate()) {
       Optional<String> isolation = host.isolation();

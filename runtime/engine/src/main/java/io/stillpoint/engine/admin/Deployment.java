@@ -2,6 +2,7 @@ package io.stillpoint.engine.admin;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -24,6 +25,12 @@ public interface Deployment {
    * Returns this server's copy, which may be seconds old, or older in an outage. Does not block.
    */
   Declarations lastKnown();
+
+  /**
+   * Like {@link #lastKnown}, but a server without a copy first reads the record. Returns empty if
+   * it cannot, or refuses the record.
+   */
+  Optional<Declarations> learn();
 
   /** Reads the declarations in order to change one. Fails if a rollout does not end in seconds. */
   Declarations readForChange();

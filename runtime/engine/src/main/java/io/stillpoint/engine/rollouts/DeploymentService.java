@@ -192,6 +192,17 @@ public final class DeploymentService implements Deployment, HealthCheck {
   }
 
   @Override
+  public Optional<Declarations> learn() {
+    if (!caughtUp && store.known().equals(Revision.NONE)) {
+      store.tryRead();
+      if (!store.isReachable() || store.refusal().isPresent()) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(lastKnown());
+  }
+
+  @Override
   public Declarations readForChange() {
     boolean idle =
         AdminErrors.translate(

@@ -290,14 +290,14 @@ public final class ConfigurationReconciler implements ConfigurationFiles {
                 model, mistakes, definitionsOf(running), guard, catalog::findProblem, starting)
             .plan();
     Map<Subject, Outcome> outcomes = execute(plan, running, model.local());
-    Map<String, String> found = mistakes.find();
+    Map<String, String> found = mistakes.find(starting);
     for (Outcome outcome : outcomes.values()) {
       if (outcome instanceof Outcome.Refused refused) {
         found.put(refused.definition().toString(), refused.reason());
       }
     }
     publish(found);
-    converged = plan.isEmpty() && found.isEmpty();
+    converged = !starting && plan.isEmpty() && found.isEmpty();
     return outcomes;
   }
 

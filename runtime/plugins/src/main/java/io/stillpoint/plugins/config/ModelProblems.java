@@ -26,8 +26,12 @@ record ModelProblems(ConfigurationModel model, Set<String> registered) {
           .flatMap(List::stream)
           .toList();
 
-  /** Returns the mistakes by the place where the operator should look. */
-  Map<String, String> find() {
+  /**
+   * Returns the mistakes by the place where the operator should look.
+   *
+   * @param starting whether the server may have yet to learn of the deployment's instances
+   */
+  Map<String, String> find(boolean starting) {
     Map<String, String> problems = new HashMap<>();
     BiConsumer<String, String> report =
         (place, text) -> problems.merge(place, text, (first, second) -> first + " " + second);
@@ -45,6 +49,7 @@ record ModelProblems(ConfigurationModel model, Set<String> registered) {
     }
     for (Definition definition : model.definitionsOf(Subject.settings(ServerKeys.PID))) {
       unknownPlacement(definition, Map.of())
+          .filter(text -> !starting)
           .ifPresent(text -> report.accept(definition.toString(), text));
     }
     return problems;

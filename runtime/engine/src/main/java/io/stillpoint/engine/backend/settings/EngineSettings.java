@@ -94,7 +94,7 @@ public record EngineSettings(
           .role(Setting.Role.PER_SERVER)
           .describedAs("The key that a [rotation](security.md#rotate-the-master-key) changes to.");
 
-  static final Setting<Boolean> ENCRYPTED_AT_REST =
+  private static final Setting<Boolean> ENCRYPTED_AT_REST =
       SCHEMA
           .declare("encryptedAtRest", flag())
           .defaultsTo("false")
@@ -102,7 +102,7 @@ public record EngineSettings(
               "Declares that all storage is [encrypted](../api/README.md#encryption), so"
                   + " that `SSESpecification` is accepted.");
 
-  static final Setting<Boolean> INSTANT_TABLES =
+  private static final Setting<Boolean> INSTANT_TABLES =
       SCHEMA
           .declare("instantTables", flag())
           .defaultsTo("false")

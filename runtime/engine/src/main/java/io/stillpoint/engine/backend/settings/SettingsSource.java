@@ -3,7 +3,6 @@ package io.stillpoint.engine.backend.settings;
 import io.stillpoint.protocol.error.Throwables;
 import io.stillpoint.server.config.ConfigurationProperties;
 import io.stillpoint.server.config.ConfigurationTracker;
-import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.ServerKeys;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,9 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class SettingsSource {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsSource.class);
 
-  /** The values that the launcher's options put in place of the file's. */
-  private final Map<String, Object> overrides = new HashMap<>();
-
   private final ConfigurationTracker status;
   private volatile EngineSettings current = EngineSettings.DEFAULT;
 
@@ -38,12 +34,6 @@ public final class SettingsSource {
   /** Creates the component. */
   @Activate
   public SettingsSource(BundleContext context, Map<String, ?> configuration) {
-    if (Boolean.parseBoolean(context.getProperty("stillpoint.instantTables"))) {
-      overrides.put(EngineSettings.INSTANT_TABLES.key(), true);
-    }
-    if (Development.isEnabled(context::getProperty)) {
-      overrides.put(EngineSettings.ENCRYPTED_AT_REST.key(), true);
-    }
     status = new ConfigurationTracker(context, ServerKeys.PID);
     configure(configuration);
   }
@@ -73,14 +63,13 @@ public final class SettingsSource {
   private synchronized void configure(Map<String, ?> properties) {
     Map<String, String> configuration = ConfigurationProperties.decode(properties);
     Optional<String> unknown = EngineSettings.SCHEMA.read(configuration).unknownKeys();
-    Map<String, Object> effective = new HashMap<>(configuration);
-    effective.putAll(overrides);
+
     try {
       status.requireKnown(unknown);
-      EngineSettings parsed = EngineSettings.of(effective);
+      EngineSettings parsed = EngineSettings.of(configuration);
       // An unchanged home= does not undo a move.
       String home = parsed.home().equals(configuredHome()) ? current.home() : parsed.home();
-      accepted = effective;
+      accepted = configuration;
       relocateHome(home);
       status.accepted(unknown);
       unknown.ifPresent(warning -> LOG.warn("etc/stillpoint.cfg: {}", warning));
