@@ -15,7 +15,6 @@ import io.stillpoint.backup.admin.DisasterRecovery.Plan;
 import io.stillpoint.backup.admin.DisasterRecovery.Request;
 import io.stillpoint.backup.files.BackupInfo;
 import io.stillpoint.backup.files.Manifest;
-import io.stillpoint.backup.recovery.StateSaver;
 import io.stillpoint.backup.store.BackupStore;
 import io.stillpoint.backup.store.BackupStore.StoredObject;
 import io.stillpoint.engine.access.KeyRecovery;
@@ -474,18 +473,17 @@ class DisasterRecoveryTest extends DeploymentsFixture {
     next.saver.run();
     KeyRing restarted =
         TestKeys.supplied(next.engine.deployment, folder.resolve("next/keys"), leaked);
+    assertEquals(Set.of(), TestKeys.usable(restarted));
+  }
+
+  @Test
+  void plansToRevokeSuppliedKeyThatStoreListsAsRevoked() {
+    String leaked = key(start("lost"), "leaked");
+    KeyRing supplied =
+        TestKeys.supplied(start("next").engine.deployment, folder.resolve("next/keys"), leaked);
+
     assertEquals(
         Map.of("supplied-" + leaked, KeyRecovery.Outcome.REVOKED_HERE),
-        new KeyRecovery(restarted).restore(Map.of(), Set.of(leaked), null, false));
-    StateSaver saver =
-        new StateSaver(
-            next.engine.host,
-            next.service,
-            new KeyRecovery(restarted),
-            TestKeys.evidence(restarted),
-            next.takeover);
-    saver.run();
-    saver.close();
-    assertEquals(Set.of(), TestKeys.usable(restarted));
+        new KeyRecovery(supplied).restore(Map.of(), Set.of(leaked), null, false));
   }
 }

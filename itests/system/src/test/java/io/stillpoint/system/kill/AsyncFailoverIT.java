@@ -36,6 +36,9 @@ class AsyncFailoverIT {
   private static final String TABLE = "Orders";
   private static final Duration LAG = Duration.ofSeconds(4);
 
+  /** The archiver relies on its last check of the store's owner for a few seconds. */
+  private static final Duration PAST_OWNER_CHECK = Duration.ofSeconds(15);
+
   private final RingSteps steps = new RingSteps();
   private ReplicatedPair pair;
   private ServerProcess server;
@@ -64,7 +67,7 @@ class AsyncFailoverIT {
 
     afterFailover = put("new");
     steps.log("failed over");
-    steps.awaitRestorable(sdk, TABLE, afterFailover);
+    steps.awaitRestorable(sdk, TABLE, afterFailover.plus(PAST_OWNER_CHECK));
     steps.log("archiving has resumed");
   }
 

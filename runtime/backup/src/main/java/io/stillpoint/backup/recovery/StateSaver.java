@@ -163,7 +163,10 @@ public final class StateSaver {
     Map<String, String> activeKeys = keys.activeRows();
     String deployment = host.deploymentId();
     Optional<SavedState> previous = SavedState.loadIntact(store, deployment);
-    if (rows.isEmpty() && activeKeys.isEmpty() && previous.isEmpty()) {
+    if (rows.isEmpty()
+        && activeKeys.isEmpty()
+        && previous.isEmpty()
+        && service.jobs().all().isEmpty()) {
       // A server that was never used leaves no state, which a recovery would offer as a choice.
       return;
     }
