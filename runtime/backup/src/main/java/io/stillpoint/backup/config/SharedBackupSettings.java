@@ -3,6 +3,7 @@ package io.stillpoint.backup.config;
 import io.stillpoint.backup.store.BackupException;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.SharedSettings;
+import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.support.config.SecretReference;
 import io.stillpoint.support.config.SettingValues;
 import java.io.IOException;
@@ -20,9 +21,12 @@ import org.osgi.service.component.annotations.Reference;
 public final class SharedBackupSettings implements SharedSettings {
   private final Path dataFolder;
   private final BackupStores stores;
+  private final FeatureHost host;
 
   @Activate
-  public SharedBackupSettings(BundleContext context, @Reference BackupStores stores) {
+  public SharedBackupSettings(
+      BundleContext context, @Reference BackupStores stores, @Reference FeatureHost host) {
+    this.host = host;
     this.stores = stores;
     dataFolder = Path.of(Objects.toString(context.getProperty("stillpoint.data"), ""));
   }
@@ -50,7 +54,9 @@ public final class SharedBackupSettings implements SharedSettings {
   @Override
   public void probe(Map<String, String> before, Map<String, String> after) {
     requireSecrets(after);
-    if (!BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
+    // The test writes a file, which a clone must not do in its original's store.
+    if (host.isolation().isEmpty()
+        && !BackupSettings.storeKeys(before).equals(BackupSettings.storeKeys(after))) {
       try {
         stores.probe(BackupSettings.of(after, dataFolder).store());
       } catch (BackupException e) {
