@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -226,6 +227,18 @@ class RecordRollbackTest {
     choose(other, "merge");
     assertEquals(Set.of("later", "lost"), operators(other));
     assertEquals(List.of(), offered(other));
+  }
+
+  @Test
+  void changesRecordAfterManyDeletions() throws IOException {
+    List<Withdrawal> deleted =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> Withdrawal.ofTrigger("trigger-%08x".formatted(i)))
+            .toList();
+    first.update(record -> record.without(deleted));
+    add(first, "newer");
+    assertEquals(Set.of("old", "newer"), operators(server("new")));
+    assertTrue(row().length() < 280_000, row().length() + " bytes");
   }
 
   @Test
