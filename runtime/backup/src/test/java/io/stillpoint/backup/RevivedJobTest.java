@@ -1,11 +1,15 @@
 package io.stillpoint.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.stillpoint.backup.monitor.VerificationAdmin;
+import io.stillpoint.engine.table.lifecycle.TestEngine;
 import io.stillpoint.engine.testing.RestorableHome;
 import io.stillpoint.engine.testing.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +71,22 @@ class RevivedJobTest {
     BackupServer.assertContains("'Count':5", server.client.ok("Scan", "{'TableName':'Copy'}"));
   }
 
+  @Test
+  void startsAVerificationAgain() {
+    server.createTable("Slow", 20, 1);
+    VerificationAdmin verifier = new VerificationAdmin(server.service, server.engine.host);
+    String id = verifier.start(TestEngine.ACCOUNT, "Slow", false, false, 1);
+    Waits.await(
+        "an item is verified",
+        () -> server.service.jobs().find(id).orElseThrow().report().progress().done() > 0);
+    home.dump(server.engine);
+    Instant rollback = server.engine.clock.instant();
+    home.restore();
+    server.engine.deployment.timelines.review("local", TestEngine.deadline());
+    awaitNoJobs();
+    assertFalse(verifier.list().get(0).time().isBefore(rollback));
+  }
+
   private void dumpAt(BackupStep at, Runnable afterward) {
     server.onStep =
         step -> {
@@ -82,6 +102,10 @@ class RevivedJobTest {
     Waits.await(
         "the queue is empty", () -> server.engine.jobs.unfinished(BackupQueue.NAME).isEmpty());
     home.restore();
+    awaitNoJobs();
+  }
+
+  private void awaitNoJobs() {
     Waits.await(
         "the revived job has ended",
         () -> {

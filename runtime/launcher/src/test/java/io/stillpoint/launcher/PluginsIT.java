@@ -158,6 +158,20 @@ class PluginsIT {
     assertShows(shell(0, "backend:list --plugins"), "sqlite .* 0.1.7 +pin .*");
   }
 
+  @Test
+  @Tag("OPS-24")
+  @Tag("slow")
+  void rebuildsADamagedListOfPlugins() throws Exception {
+    serve();
+    shell(0, "backend:update " + jar);
+    stop();
+    Files.writeString(folder.resolve("d/data/plugins/index"), "damaged");
+    stillpoint.serve("--data", "d", "--port", "0", "--pin", jar.toString());
+    assertShows(
+        shell(0, "backend:update sqlite --unpin", "backend:list --plugins"),
+        "sqlite .* 0.1.7 +deployment.*");
+  }
+
   /** Simulates upgrading the distribution while the server is running. */
   @Test
   @Tag("slow")

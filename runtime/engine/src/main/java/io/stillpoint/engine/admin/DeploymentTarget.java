@@ -65,6 +65,11 @@ public interface DeploymentTarget {
   /** Returns how this server's own files contradict a plugin that was applied, if they do. */
   Optional<String> conflict(Declaration applied);
 
+  /** Returns whether this server has lost its own record of a plugin that it once applied. */
+  default boolean hasForgotten(Declaration applied) {
+    return false;
+  }
+
   /** Returns why this server has rolled a plugin back during its probation. */
   Optional<String> withdrawal(Declaration applied);
 

@@ -151,8 +151,9 @@ final class Reconciler {
         wanted.values().stream()
             .sorted(Comparator.comparing(Reconciler::precedence).thenComparing(Declaration::key))
             .toList()) {
-      if (!appliedPlugins().contains(declaration)
-          && !target.get().configured().contains(declaration)) {
+      boolean applied =
+          appliedPlugins().contains(declaration) && !target.get().hasForgotten(declaration);
+      if (!applied && !target.get().configured().contains(declaration)) {
         catchUp(record, declaration, starting);
       }
     }

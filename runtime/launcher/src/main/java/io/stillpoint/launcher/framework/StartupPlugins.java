@@ -4,6 +4,7 @@ import io.stillpoint.launcher.data.DataFolder;
 import io.stillpoint.launcher.error.ExitStatus;
 import io.stillpoint.launcher.error.LaunchException;
 import io.stillpoint.plugins.jar.DeployFolder;
+import io.stillpoint.plugins.jar.PluginJar;
 import io.stillpoint.plugins.jar.PluginStore;
 import io.stillpoint.plugins.jar.RejectedJarException;
 import io.stillpoint.plugins.jar.StartupBundles;
@@ -17,8 +18,11 @@ public record StartupPlugins(Distribution distribution, DataFolder folder) {
 
   static final String PIN_ADVICE = "To start with another version of a backend, add --pin JAR.";
 
+  /** Pins a jar. If it is a backend at all, this also replaces a damaged list of plugins. */
   public void pin(Path jar) throws LaunchException {
     try {
+      PluginJar.read(jar, jar.toString());
+      PluginStore.discardIfDamaged(folder.root());
       bundles().pin(jar);
     } catch (RejectedJarException e) {
       throw new LaunchException(ExitStatus.FAILED, "nothing was pinned. " + e.getMessage());

@@ -43,7 +43,11 @@ final class PluginIndex {
   /** Returns the states by symbolic name. */
   static Map<String, PluginState> decode(String text) throws IOException {
     Properties index = new Properties();
-    index.load(new StringReader(text));
+    try {
+      index.load(new StringReader(text));
+    } catch (IllegalArgumentException e) {
+      throw new DamagedException();
+    }
     Map<String, PluginState> states = new TreeMap<>();
     for (String key : index.stringPropertyNames()) {
       String bundle = key.substring(key.indexOf('/') + 1);
@@ -51,7 +55,7 @@ final class PluginIndex {
           bundle,
           new PluginState(
               bundle,
-              parse(index, DECLARED + bundle).orElseThrow(() -> damaged(key)),
+              parse(index, DECLARED + bundle).orElseThrow(DamagedException::new),
               parse(index, PINNED + bundle),
               parse(index, PREVIOUS + bundle),
               Optional.ofNullable(index.getProperty(WITHDRAWN + bundle))
@@ -82,14 +86,17 @@ final class PluginIndex {
     return switch (value) {
       case "shipped" -> Optional.of(Source.SHIPPED);
       case "absent" -> Optional.of(Source.ABSENT);
-      default -> throw damaged(key);
+      default -> throw new DamagedException();
     };
   }
 
-  private static IOException damaged(String key) {
-    return new IOException(
-        "the index in data/plugins is damaged at '"
-            + key
-            + "'. Restore the data folder from a copy.");
+  /** Tells that the text is no index. */
+  static final class DamagedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedException() {
+      super(
+          "this server's list of plugins is damaged. To rebuild it from the deployment, start once with --pin and the jar of the home instance's backend.");
+    }
   }
 }

@@ -25,15 +25,33 @@ import java.util.stream.Stream;
  * <p>Any thread may read the states. One thread at a time may make changes.
  */
 public final class PluginStore {
+  private static final String FOLDER = "data/plugins";
+  private static final String INDEX = "index";
+
   private final Path folder;
   private final Path index;
   private volatile Map<String, PluginState> states;
 
   /** Reads the store of a data folder. Creates nothing. */
   public PluginStore(Path dataFolder) throws IOException {
-    folder = dataFolder.resolve("data/plugins");
-    index = folder.resolve("index");
-    states = Files.notExists(index) ? Map.of() : PluginIndex.decode(Files.readString(index));
+    folder = dataFolder.resolve(FOLDER);
+    index = folder.resolve(INDEX);
+    states = readIndex();
+  }
+
+  /** Deletes an index that cannot be decoded. The server then applies its declarations again. */
+  public static void discardIfDamaged(Path dataFolder) throws IOException {
+    try {
+      PluginStore unused = new PluginStore(dataFolder);
+    } catch (PluginIndex.DamagedException e) {
+      Files.delete(dataFolder.resolve(FOLDER).resolve(INDEX));
+    }
+  }
+
+  private Map<String, PluginState> readIndex() throws IOException {
+    return Files.notExists(index)
+        ? Map.of()
+        : PluginIndex.decode(new String(Files.readAllBytes(index), StandardCharsets.UTF_8));
   }
 
   /** Returns the states of the plugins that were ever changed, ordered by symbolic name. */
@@ -98,8 +116,7 @@ public final class PluginStore {
     }
     Set<Path> used = new HashSet<>(Set.of(index));
     // From the file: a save that reported a failure may still have replaced it.
-    Collection<PluginState> saved =
-        Files.notExists(index) ? List.of() : PluginIndex.decode(Files.readString(index)).values();
+    Collection<PluginState> saved = readIndex().values();
     for (Source source :
         Stream.concat(saved.stream(), states().stream()).flatMap(PluginState::sources).toList()) {
       if (source instanceof Source.Stored stored) {

@@ -181,6 +181,12 @@ public final class DeclaredPlugins {
     return Optional.ofNullable(lastChanges.get(bundle));
   }
 
+  public boolean hasForgotten(Plugin plugin) {
+    return plugin.origin() != Plugin.Origin.SHIPPED
+        && store.stateOf(plugin.bundle()).declared() instanceof Source.Shipped
+        && withdrawal(plugin).isEmpty();
+  }
+
   public Optional<String> withdrawal(Plugin plugin) {
     return store
         .stateOf(plugin.bundle())

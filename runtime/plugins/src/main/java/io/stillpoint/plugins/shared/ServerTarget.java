@@ -62,6 +62,11 @@ public final class ServerTarget implements DeploymentTarget {
   }
 
   @Override
+  public boolean hasForgotten(Declaration applied) {
+    return applied instanceof Plugin plugin && plugins.declared().hasForgotten(plugin);
+  }
+
+  @Override
   public Optional<String> withdrawal(Declaration applied) {
     return applied instanceof Plugin plugin
         ? plugins.declared().withdrawal(plugin)
