@@ -7,6 +7,8 @@ import io.stillpoint.console.command.AccountOption;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
 import io.stillpoint.engine.admin.Permission;
+import io.stillpoint.plugins.SharedConfiguration;
+import io.stillpoint.triggers.admin.Triggers;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -42,6 +44,8 @@ public final class BackupRestore extends JobCommand {
   private static final Pattern ARCHIVE_ID = Pattern.compile("\\d{13}-.*");
 
   @Reference volatile Optional<DisasterRecovery> disasterRecoveryService;
+  @Reference volatile Optional<SharedConfiguration> configurationService;
+  @Reference volatile Optional<Triggers> triggerService;
 
   @Parameters(
       index = "0",
@@ -98,7 +102,12 @@ public final class BackupRestore extends JobCommand {
       throw usageError("--use applies once to --time, or to --all.");
     }
     return all.selected
-        ? all.execute(disasterRecoveryService, instance, Set.copyOf(sources), this)
+        ? all.execute(
+            disasterRecoveryService,
+            new DeclarationRestore(configurationService, triggerService, jobService, all.declare),
+            instance,
+            Set.copyOf(sources),
+            this)
         : super.execute();
   }
 
@@ -138,9 +147,12 @@ public final class BackupRestore extends JobCommand {
     }
   }
 
-  /** It can bring back access keys. */
+  /** It can bring back access keys, and declarations that name any secret of this server. */
   @Override
   protected Set<Permission> requiredGrants() {
+    if (all.confirmed && !all.declare.isEmpty()) {
+      return Set.of(Permission.SERVER_SHELL);
+    }
     return all.confirmed ? Set.of(Permission.READ_ITEMS) : Set.of();
   }
 }

@@ -15,10 +15,12 @@ import io.stillpoint.console.output.TextTable;
 import io.stillpoint.engine.admin.JobState.Stage;
 import io.stillpoint.engine.admin.JobSummary;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,12 +58,44 @@ final class RestoreAll {
   @Option(names = "--deleted", description = "With --all: include the tables that were deleted.")
   boolean deleted;
 
+  @Option(
+      names = "--declare",
+      paramLabel = "SUBJECT",
+      description =
+          "With --all: also restore this instance, trigger or group of settings, or 'all'; may be repeated. In a drill, they name live systems.")
+  List<String> declare = new ArrayList<>();
+
+  /** A plan as it is printed. */
+  record Report(
+      @Nullable String deployment,
+      @Nullable Instant saved,
+      List<TableStep> tables,
+      List<KeyStep> keys,
+      List<DeclarationRestore.Step> declarations,
+      Optional<String> declarationProblem) {
+    static Report of(Plan plan, DeclarationRestore declarations) {
+      return new Report(
+          plan.deployment(),
+          plan.saved(),
+          plan.tables(),
+          plan.keys(),
+          declarations.steps(plan),
+          plan.declared().problem());
+    }
+  }
+
   boolean hasOptions() {
-    return confirmed || resumeTtl || deleted || masterKey != null || deployment != null;
+    return !declare.isEmpty()
+        || confirmed
+        || resumeTtl
+        || deleted
+        || masterKey != null
+        || deployment != null;
   }
 
   String execute(
       Optional<DisasterRecovery> service,
+      DeclarationRestore declarations,
       @Nullable String instance,
       Set<String> sources,
       JobCommand command) {
@@ -71,35 +105,44 @@ final class RestoreAll {
     } else if (resumeTtl && command.noWait) {
       throw CommandException.usageError(
           "TTL can resume only once the restores have ended. Omit --no-wait or --resume-ttl.");
+    } else if (!declare.isEmpty() && command.noWait) {
+      throw CommandException.usageError(
+          "A trigger needs its restored table. Omit --no-wait or --declare.");
     }
     DisasterRecovery recovery = require(service);
     var request = new DisasterRecovery.Request(deployment, instance, masterKey, deleted, sources);
     Plan plan = recovery.plan(request);
-    if (plan.tables().isEmpty() && plan.keys().isEmpty()) {
+    Report report = Report.of(plan, declarations);
+    if (plan.tables().isEmpty() && plan.keys().isEmpty() && formatDeclarations(report).isEmpty()) {
       throw CommandException.failed(
           "The backup store holds nothing to restore. Check store= in etc/io.stillpoint.backup.cfg.");
     }
     if (!confirmed) {
       return command.output.render(
-          plan,
+          report,
           shown -> format(shown) + "\n\nNothing was changed. Add --yes to carry out this plan.");
     }
     if (!command.output.isJson()) {
-      ProgressReporter.printToSession(format(plan) + "\n");
+      ProgressReporter.printToSession(format(report) + "\n");
     }
-    Outcome outcome = finish(recovery.start(request), command);
+    declarations.restoreConfiguration(plan);
+    Plan started = recovery.start(request);
+    Outcome outcome = finish(started, command);
+    List<String> failures = new ArrayList<>(outcome.failures());
+    failures.addAll(declarations.restoreTriggers(started));
     if (resumeTtl) {
       recovery.resumeTtl(request);
     }
     String warnings = String.join("\n", outcome.warnings());
     String result =
         command.output.render(
-            recovery.plan(request), shown -> (format(shown) + "\n\n" + warnings).strip());
-    if (!outcome.failures().isEmpty()) {
+            Report.of(recovery.plan(request), declarations),
+            shown -> (format(shown) + "\n\n" + warnings).strip());
+    if (!failures.isEmpty()) {
       throw CommandException.failedWithOutput(
           result,
           "The recovery is incomplete. Remove what causes you can, and repeat the command:\n"
-              + String.join("\n", outcome.failures()));
+              + String.join("\n", failures));
     }
     return result;
   }
@@ -139,7 +182,7 @@ final class RestoreAll {
     return account.isEmpty() ? table.table() : table.table() + " of account " + account;
   }
 
-  private static String format(Plan plan) {
+  private static String format(Report plan) {
     return Stream.of(
             formatDeployment(plan),
             formatTables(plan),
@@ -150,14 +193,14 @@ final class RestoreAll {
         .collect(Collectors.joining("\n\n"));
   }
 
-  private static String formatDeployment(Plan plan) {
+  private static String formatDeployment(Report plan) {
     if (plan.deployment() == null || plan.saved() == null) {
       return "No saved state in the store applies to this recovery, so this plan has no keys and may include deleted tables.";
     }
     return "Deployment " + plan.deployment() + ", last saved " + Formats.time(plan.saved()) + ".";
   }
 
-  private static String formatTables(Plan plan) {
+  private static String formatTables(Report plan) {
     TextTable tables = new TextTable("ACCOUNT", "TABLE", "ACTION", "DATA", "INSTANCE", "SETTINGS");
     for (TableStep table : plan.tables()) {
       tables.row(
@@ -182,7 +225,7 @@ final class RestoreAll {
     };
   }
 
-  private static String formatNotes(Plan plan) {
+  private static String formatNotes(Report plan) {
     List<String> notes = new ArrayList<>();
     for (TableStep table : plan.tables()) {
       table.note().ifPresent(note -> notes.add(table.table() + ": " + note));
@@ -195,7 +238,7 @@ final class RestoreAll {
     return String.join("\n", notes);
   }
 
-  private static String formatKeys(Plan plan) {
+  private static String formatKeys(Report plan) {
     if (plan.keys().isEmpty()) {
       return "";
     }
@@ -206,13 +249,18 @@ final class RestoreAll {
     return keys.toString();
   }
 
-  private static String formatDeclarations(Plan plan) {
-    if (plan.declarations().isEmpty()) {
-      return "";
+  private static String formatDeclarations(Report plan) {
+    StringJoiner lines = new StringJoiner("\n");
+    plan.declarationProblem().ifPresent(lines::add);
+    for (DeclarationRestore.Step step : plan.declarations()) {
+      lines.add(
+          step.subject()
+              + ": "
+              + Formats.words(step.action().name())
+              + "."
+              + step.note().map(" "::concat).orElse(""));
+      lines.add("  " + step.details());
     }
-    TextTable declarations = new TextTable("DECLARED FOR ALL SERVERS");
-    plan.declarations().forEach(declarations::row);
-    return declarations
-        + "\nThese are not restored. Repeat those that you need with backend:install, instance:add and setting:set.";
+    return lines.toString();
   }
 }

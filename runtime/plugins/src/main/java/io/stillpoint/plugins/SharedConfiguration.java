@@ -1,6 +1,7 @@
 package io.stillpoint.plugins;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,18 @@ public interface SharedConfiguration {
 
   /** Changes keys of one configuration. */
   String changeSettings(Edit edit);
+
+  /**
+   * Returns what this server lacks of another deployment's declaration, if anything. An instance or
+   * a key that exists here counts as present, whatever its values.
+   */
+  Optional<Declaration> missingPart(Declaration saved);
+
+  /**
+   * Adds another deployment's instance or settings, with the checks of the other methods, for an
+   * operator who has the server's shell.
+   */
+  String restore(Declaration saved);
 
   /** Fails unless a {@code remote.NAME} setting of this server lists exactly these pairs. */
   void requireAllowedRemotely(Map<String, String> pairs);

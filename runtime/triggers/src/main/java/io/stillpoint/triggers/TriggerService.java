@@ -83,6 +83,11 @@ public final class TriggerService implements Triggers {
   }
 
   @Override
+  public Definition decode(String stored) {
+    return Trigger.CODEC.decode(Bytes.utf8(stored)).definition();
+  }
+
+  @Override
   public List<Summary> list() {
     return AdminErrors.translate(STATUS_COMMAND, catalog::list).stream()
         .map(status -> status.summarizeWithJob(host.clock().instant()))

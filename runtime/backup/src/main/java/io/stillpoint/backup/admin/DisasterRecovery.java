@@ -1,10 +1,12 @@
 package io.stillpoint.backup.admin;
 
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Jobs;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -98,19 +100,24 @@ public interface DisasterRecovery {
   /** The plan for one access key. */
   record KeyStep(String name, Action action, Optional<String> note) {}
 
-  /**
-   * What remains to do. The deployment and its last save are null if the store has no state.
-   *
-   * @param declarations describes the plugins, instances and settings that the deployment's servers
-   *     shared. Recovery does not apply them: they name the lost databases or, in a drill, the live
-   *     ones
-   */
+  /** What remains to do. The deployment and its last save are null if the store has no state. */
   record Plan(
       @Nullable String deployment,
       @Nullable Instant saved,
       List<TableStep> tables,
       List<KeyStep> keys,
-      List<String> declarations) {}
+      Declared declared) {}
+
+  /**
+   * What the deployment's signed record held (BKP-13). {@link #start} applies none of it, because
+   * it names the lost databases and functions or, in a drill, the live ones.
+   *
+   * @param declarations ordered by key, which puts instances before settings
+   * @param triggers by ID, in their stored form
+   * @param problem why the record was not read, or empty
+   */
+  record Declared(
+      List<Declaration> declarations, Map<String, String> triggers, Optional<String> problem) {}
 
   /** Returns the archives of all accounts, including those of deleted tables. */
   List<Archive> archives();

@@ -3,6 +3,7 @@ package io.stillpoint.plugins.shared;
 import io.stillpoint.api.storage.Change;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.ChangeGuard;
+import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Instance;
 import io.stillpoint.engine.admin.Declaration.Settings;
 import io.stillpoint.engine.admin.Deployment;
@@ -259,6 +260,43 @@ public final class ConfigurationAdministrator implements SharedConfiguration {
     return declarations.current().get(Settings.keyOf(component.pid())) instanceof Settings settings
         ? SettingsCatalog.withPrefix(component, settings.values())
         : Map.of();
+  }
+
+  @Override
+  public Optional<Declaration> missingPart(Declaration saved) {
+    if (saved instanceof Settings settings) {
+      Map<String, String> values = new HashMap<>(settings.values());
+      values.keySet().removeAll(reconciler.settingsInEffect(settings.pid()).keySet());
+      return values.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Settings(settings.pid(), values));
+    }
+    boolean present =
+        saved instanceof Instance instance
+            ? instances().stream().anyMatch(each -> each.name().equals(instance.name()))
+            : deployment.lastKnown().current().containsKey(saved.key());
+    return present ? Optional.empty() : Optional.of(saved);
+  }
+
+  @Override
+  public String restore(Declaration saved) {
+    if (saved instanceof Instance instance) {
+      BackendBundle bundle =
+          bundles
+              .withPid(instance.pid())
+              .orElseThrow(
+                  () -> new AdminException("Its backend is not installed; see backend:install."));
+      return addInstance(
+          instance.name(), bundle.backend(), new Edit(instance.settings(), List.of(), false));
+    } else if (saved instanceof Settings settings) {
+      SharedSettings component =
+          catalog
+              .find(settings.pid())
+              .orElseThrow(() -> new AdminException("This server has no such settings."));
+      return changeSettings(
+          new Edit(SettingsCatalog.withPrefix(component, settings.values()), List.of(), false));
+    }
+    throw new IllegalArgumentException("A plugin cannot be restored without its jar");
   }
 
   @Override

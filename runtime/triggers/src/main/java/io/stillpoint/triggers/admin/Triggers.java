@@ -85,6 +85,12 @@ public interface Triggers {
   /** Creates a trigger on a table's enabled stream, and returns its ID. */
   String create(Definition definition, Start start);
 
+  /**
+   * Returns the definition in the stored form of a trigger, which disaster recovery finds. Does not
+   * block.
+   */
+  Definition decode(String stored);
+
   /** Returns all triggers, oldest first. */
   List<Summary> list();
 

@@ -1,0 +1,150 @@
+package io.stillpoint.console.backup;
+
+import static io.stillpoint.console.command.Services.Provider.PLUGIN_MANAGER;
+import static io.stillpoint.console.command.Services.require;
+
+import io.stillpoint.backup.admin.DisasterRecovery.Action;
+import io.stillpoint.backup.admin.DisasterRecovery.Plan;
+import io.stillpoint.console.command.CommandException;
+import io.stillpoint.console.job.RolloutOption;
+import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.admin.Jobs;
+import io.stillpoint.plugins.SharedConfiguration;
+import io.stillpoint.triggers.admin.Triggers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Plans how a lost deployment's instances, settings and triggers return (BKP-13). They are created
+ * as the ordinary commands would, with the same checks, and replace nothing.
+ *
+ * @param choices the subjects that the operator has chosen, or {@code all}
+ */
+record DeclarationRestore(
+    Optional<SharedConfiguration> configuration,
+    Optional<Triggers> triggers,
+    Optional<Jobs> jobs,
+    List<String> choices) {
+  private static final String ALL = "all";
+  private static final String NOT_CHOSEN = "It needs --declare.";
+  private static final String LOST_JAR =
+      "Its jar was in the lost database. Run backend:install with your copy. Without one, leave out its instances, whose tables are then restored to another backend.";
+
+  /** The plan for one declaration or trigger. */
+  record Step(String subject, Action action, String details, Optional<String> note) {}
+
+  /** Returns all steps, and changes nothing. Fails if a choice matches none. */
+  List<Step> steps(Plan plan) {
+    List<Step> steps = new ArrayList<>();
+    plan.declared().declarations().stream()
+        .filter(saved -> !isShipped(saved))
+        .forEach(saved -> steps.add(step(saved)));
+    plan.declared()
+        .triggers()
+        .forEach((id, stored) -> steps.add(step(plan, id, require(triggers).decode(stored))));
+    if (!choices.isEmpty() && plan.declared().problem().isPresent()) {
+      throw CommandException.failed(plan.declared().problem().get());
+    }
+    for (String choice : choices) {
+      if (!choice.equals(ALL) && steps.stream().noneMatch(step -> step.subject().equals(choice))) {
+        throw CommandException.failed("The plan has no " + choice + ". Omit --declare to see it.");
+      }
+    }
+    return steps;
+  }
+
+  private static boolean isShipped(Declaration saved) {
+    return saved instanceof Declaration.Plugin plugin
+        && plugin.origin() == Declaration.Plugin.Origin.SHIPPED;
+  }
+
+  private Step step(Declaration saved) {
+    Optional<Declaration> missing = shared().missingPart(saved);
+    if (missing.isEmpty()) {
+      return new Step(
+          saved.key(),
+          Action.RESTORED,
+          saved.details(),
+          Optional.of("This server has it, and keeps its own values."));
+    } else if (saved instanceof Declaration.Plugin) {
+      return new Step(saved.key(), Action.SKIP, saved.details(), Optional.of(LOST_JAR));
+    }
+    return ifChosen(saved.key(), missing.get().details());
+  }
+
+  private Step step(Plan plan, String id, Triggers.Definition saved) {
+    String subject = "trigger/" + id;
+    String details =
+        "posts %s/%s to %s".formatted(saved.account(), saved.table(), saved.url())
+            + (saved.secret().isEmpty() ? "" : " with the secret " + saved.secret());
+    if (require(triggers).list().stream().anyMatch(each -> each.definition().equals(saved))) {
+      return new Step(subject, Action.RESTORED, details, Optional.empty());
+    } else if (!recoversTable(plan, saved)) {
+      // Another table may have the name, and its items are not meant for this function.
+      return new Step(subject, Action.SKIP, details, Optional.of("Its table is not restored."));
+    }
+    return ifChosen(subject, details);
+  }
+
+  private static boolean recoversTable(Plan plan, Triggers.Definition trigger) {
+    return plan.tables().stream()
+        .filter(
+            table ->
+                table.account().equals(trigger.account()) && table.table().equals(trigger.table()))
+        .anyMatch(table -> table.action() != Action.SKIP && table.action() != Action.BLOCKED);
+  }
+
+  private Step ifChosen(String subject, String details) {
+    return choices.contains(ALL) || choices.contains(subject)
+        ? new Step(subject, Action.RESTORE, details, Optional.empty())
+        : new Step(subject, Action.SKIP, details, Optional.of(NOT_CHOSEN));
+  }
+
+  /**
+   * Restores the chosen instances, and then the settings, which may name them. A failure ends the
+   * command, or tables would go to the wrong instance.
+   */
+  void restoreConfiguration(Plan plan) {
+    for (Declaration saved : plan.declared().declarations()) {
+      if (step(saved).action() == Action.RESTORE) {
+        try {
+          shared()
+              .missingPart(saved)
+              .map(shared()::restore)
+              .ifPresent(job -> new RolloutOption().follow(require(jobs), job));
+        } catch (AdminException | CommandException e) {
+          throw CommandException.failed(
+              "Cannot restore %s, so no table's restore was started: %s"
+                  .formatted(saved.key(), e.getMessage()));
+        }
+      }
+    }
+  }
+
+  /**
+   * Creates the chosen triggers at the start of their tables' new streams, and returns a line for
+   * each failure.
+   */
+  List<String> restoreTriggers(Plan plan) {
+    List<String> failures = new ArrayList<>();
+    for (Map.Entry<String, String> stored : plan.declared().triggers().entrySet()) {
+      Triggers.Definition saved = require(triggers).decode(stored.getValue());
+      Step step = step(plan, stored.getKey(), saved);
+      if (step.action() == Action.RESTORE) {
+        try {
+          require(triggers).create(saved, new Triggers.Start.TrimHorizon());
+        } catch (AdminException e) {
+          failures.add(step.subject() + ": " + e.getMessage());
+        }
+      }
+    }
+    return failures;
+  }
+
+  private SharedConfiguration shared() {
+    return require(configuration, PLUGIN_MANAGER);
+  }
+}

@@ -1,0 +1,137 @@
+package io.stillpoint.system.kill;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stillpoint.fixtures.postgres.TestServer;
+import io.stillpoint.system.AdminClient;
+import io.stillpoint.system.FelixServer;
+import io.stillpoint.system.PostgresServers;
+import io.stillpoint.system.SharedServer;
+import io.stillpoint.system.Waits;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
+
+/**
+ * Loses a deployment with an instance, a setting and a trigger, and recovers it on a new server.
+ */
+@Tag("BKP-13")
+class DeclarationRecoveryIT {
+  @TempDir Path folder;
+
+  private final String database = TestServer.createDatabase();
+  private TestFunction function;
+  private FelixServer server;
+  private AdminClient admin;
+  private DynamoDbClient client;
+
+  private void start(String name) {
+    server =
+        FelixServer.start(
+            folder.resolve(name),
+            "local",
+            Map.of(
+                "io.stillpoint.sqlite-local.cfg", FelixServer.localConfig("path=data/local.db"),
+                "io.stillpoint.backup.cfg", List.of("store=" + folder.resolve("store"))));
+    admin = new AdminClient(server);
+    client = SharedServer.client(server.endpoint());
+  }
+
+  @BeforeEach
+  void loseDeployment() throws Exception {
+    function = new TestFunction();
+    start("lost");
+    Stream<String> settings = PostgresServers.instanceConfig(database).stream().skip(1);
+    admin.shell(
+        "instance:add",
+        Stream.concat(Stream.of("extra", "--backend=postgres"), settings).toArray(String[]::new));
+    admin.shell("setting:set", "place.Orders=extra");
+    client.createTable(
+        table ->
+            table
+                .tableName("Orders")
+                .billingMode("PAY_PER_REQUEST")
+                .attributeDefinitions(
+                    AttributeDefinition.builder().attributeName("id").attributeType("S").build())
+                .keySchema(KeySchemaElement.builder().attributeName("id").keyType("HASH").build())
+                .streamSpecification(
+                    stream -> stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
+    client
+        .waiter()
+        .waitUntilTableExists(
+            DescribeTableRequest.builder().tableName("Orders").build(), Waits.fastPolling());
+    put(1);
+    admin.shell("trigger:create", "Orders", "--url", function.url());
+    admin.shell("backup:create", "Orders");
+    Waits.until(
+        "the trigger is saved", () -> admin.shell("backup:restore", "--all").contains("trigger/"));
+    stop();
+    TestServer.execute("postgres", "CREATE DATABASE " + database);
+    start("new");
+  }
+
+  private void stop() {
+    client.close();
+    server.close();
+    TestServer.dropDatabase(database);
+  }
+
+  @AfterEach
+  void stopAll() {
+    stop();
+    function.close();
+  }
+
+  private void put(int number) {
+    client.putItem(
+        put ->
+            put.tableName("Orders")
+                .item(
+                    Map.of(
+                        "id", AttributeValue.fromS("a"), "n", AttributeValue.fromN("" + number))));
+  }
+
+  private String lostKey() {
+    return "--master-key-file=" + folder.resolve("lost/keys/master.key");
+  }
+
+  @Test
+  void restoresChosenDeclarationsAndTriggersOnce() {
+    admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
+    admin.shell("backup:restore", "--all", "--yes", "--declare=all", lostKey());
+
+    assertTrue(admin.shell("table:list").contains("extra"));
+    assertTrue(admin.shell("setting:list").contains("place.Orders"));
+    assertEquals(1, AdminClient.parse(admin.shell("trigger:list", "--json")).size());
+    put(2);
+    Waits.until(
+        "the function has only the new write", () -> function.distinct().equals(List.of(2L)));
+  }
+
+  @Test
+  void declaresNothingWithoutBothChoiceAndMasterKey() {
+    assertThrows(
+        RuntimeException.class,
+        () -> admin.shell("backup:restore", "--all", "--yes", "--declare=all"));
+    String result = admin.shell("backup:restore", "--all", "--yes", lostKey());
+
+    assertTrue(result.contains("instance/extra: skip. It needs --declare."), result);
+    assertTrue(admin.shell("table:list").contains("Orders"));
+    assertFalse(admin.shell("instance:list").contains("extra"));
+    assertEquals(0, AdminClient.parse(admin.shell("trigger:list", "--json")).size());
+  }
+}

@@ -1,0 +1,49 @@
+package io.stillpoint.backup.recovery;
+
+import io.stillpoint.backup.admin.DisasterRecovery.Declared;
+import io.stillpoint.backup.files.SavedState;
+import io.stillpoint.engine.admin.Declaration;
+import io.stillpoint.engine.deployment.record.DeploymentRecord;
+import io.stillpoint.engine.deployment.record.RecordEvidence;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the declarations and triggers of a saved state, if a master key vouches for them. */
+record SavedDeclarations(RecordEvidence evidence) {
+  private static final String UNVERIFIED =
+      "The saved declarations and triggers are not signed with this server's master key. Give the lost one with --master-key-file. If you have done so, they were altered.";
+
+  Declared read(Optional<SavedState> state, @Nullable Path masterKey) {
+    Optional<String> signed = state.flatMap(SavedState::record);
+    return signed
+        .flatMap(text -> evidence.open(text, masterKey))
+        .map(SavedDeclarations::select)
+        .orElseGet(() -> new Declared(List.of(), Map.of(), signed.map(text -> UNVERIFIED)));
+  }
+
+  private static Declared select(DeploymentRecord record) {
+    List<Declaration> declarations =
+        record.declared().values().stream()
+            .map(SavedDeclarations::withoutStore)
+            .filter(declaration -> !declaration.isAbsent())
+            .sorted(Comparator.comparing(Declaration::key))
+            .toList();
+    return new Declared(declarations, new TreeMap<>(record.triggers()), Optional.empty());
+  }
+
+  /** This server already reaches the store, and perhaps a copy of it at another address. */
+  private static Declaration withoutStore(Declaration declaration) {
+    if (!(declaration instanceof Declaration.Settings settings)) {
+      return declaration;
+    }
+    Map<String, String> values = new HashMap<>(settings.values());
+    values.keySet().removeIf(key -> key.equals("store") || key.startsWith("store."));
+    return new Declaration.Settings(settings.pid(), values);
+  }
+}
