@@ -124,7 +124,9 @@ public record PlanReport(
   }
 
   private static String format(Entry finding) {
-    StringJoiner lines = new StringJoiner("\n").add(finding.subject() + ": " + finding.problem());
+    StringJoiner lines =
+        new StringJoiner("\n")
+            .add(finding.subject() + ": " + finding.problem().replace("\n", "\n  "));
     for (Offer offer : finding.remedies()) {
       String name =
           offer.name() + (offer.consent() == Consent.DISCARDS_WRITES ? ", discards writes" : "");
