@@ -126,7 +126,12 @@ final class BackupServer implements AutoCloseable {
     findings = new StoreFindings(engine.host, stores, takeover, saver);
     recovery =
         new DisasterRecoveryAdmin(
-            service, operations, engine.operations, engine.host, new KeyRecovery(keys));
+            service,
+            operations,
+            engine.operations,
+            engine.host,
+            new KeyRecovery(keys),
+            TestKeys.evidence(keys));
 
     jobs = new JobAdmin(engine.backends, engine.deployment.metadata, engine.jobs);
     requests =

@@ -11,6 +11,7 @@ import io.stillpoint.simulator.model.TableName;
 import io.stillpoint.simulator.model.Violation;
 import io.stillpoint.simulator.model.Violation.Rule;
 import io.stillpoint.simulator.world.Server;
+import io.stillpoint.triggers.admin.Triggers;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +29,7 @@ final class DamageRecovery {
   private final Damage damage;
   private final Operator operator;
   private List<TableStep> plan = List.of();
+  private Map<String, String> savedTriggers = Map.of();
 
   DamageRecovery(Simulation simulation, Damage damage) {
     this.simulation = simulation;
@@ -74,7 +76,9 @@ final class DamageRecovery {
             ? new DisasterRecovery.Request(deploymentId, null, null, includeDeleted)
             : unnamed;
     tryDuringFault(() -> startRestores(request));
-    plan = startRestores(request).require().tables();
+    DisasterRecovery.Plan started = startRestores(request).require();
+    plan = started.tables();
+    savedTriggers = started.declared().triggers();
     plan.forEach(
         step ->
             simulation.log(
@@ -242,6 +246,29 @@ final class DamageRecovery {
     } else {
       site.model.recordUseOf(table.name);
     }
+    if (keepsSettings && table.has(Setting.STREAM)) {
+      recovered.trigger = table.trigger.filter(this::mustBeSaved).map(this::restoreTrigger);
+    }
+  }
+
+  private boolean mustBeSaved(LiveTable.Trigger trigger) {
+    return hasSettledSince(trigger.since()) && !site.model.abandonedTriggers.contains(trigger.id());
+  }
+
+  /** Does what {@code backup:restore --all --declare} does for a trigger. */
+  private LiveTable.Trigger restoreTrigger(LiveTable.Trigger lost) {
+    String stored = savedTriggers.get(lost.id());
+    Violation.require(stored != null, Rule.COPY, "%s is not in the saved state", lost);
+    Reply<String> created =
+        simulation.remedy(
+            "backup:restore --all --declare trigger/" + lost.id(),
+            () ->
+                site.call(
+                    Triggers.class,
+                    triggers ->
+                        triggers.create(
+                            triggers.decode(stored), new Triggers.Start.TrimHorizon())));
+    return new LiveTable.Trigger(created.require(), lost.url(), simulation.now());
   }
 
   /** Returns the time before which no write may be lost, if the backup store has the table. */

@@ -11,6 +11,7 @@ import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.deployment.record.RecordEvidence;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;
@@ -42,6 +43,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
   private final TableOperations tables;
   private final FeatureHost host;
   private final KeyRecovery keys;
+  private final SavedDeclarations declarations;
 
   @Activate
   public DisasterRecoveryAdmin(
@@ -49,12 +51,14 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
       @Reference BackupOperations operations,
       @Reference TableOperations tables,
       @Reference FeatureHost host,
-      @Reference KeyRecovery keys) {
+      @Reference KeyRecovery keys,
+      @Reference RecordEvidence evidence) {
     this.service = service;
     this.operations = operations;
     this.tables = tables;
     this.host = host;
     this.keys = keys;
+    declarations = new SavedDeclarations(evidence);
   }
 
   @Override
@@ -127,6 +131,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
     SourceSelector selector = new SourceSelector(service, host, request);
     // A wrong master key must fail before anything has changed.
     List<KeyStep> keySteps = recoverKeys(selector, request, Mode.DRY_RUN);
+    Declared declared = declarations.read(selector.state(), request.masterKey());
     var context = new TableRecovery.Context(service, operations, tables, selector, request);
     List<TableStep> tableSteps = new ArrayList<>();
     for (SourceSelector.Choice choice : selector.choices()) {
@@ -141,10 +146,7 @@ public final class DisasterRecoveryAdmin implements DisasterRecovery {
         selector.state().map(SavedState::time).orElse(null),
         tableSteps,
         keySteps,
-        selector.state().stream()
-            .flatMap(state -> state.declarations().values().stream())
-            .sorted()
-            .toList());
+        declared);
   }
 
   private List<KeyStep> recoverKeys(SourceSelector selector, Request request, Mode mode) {
