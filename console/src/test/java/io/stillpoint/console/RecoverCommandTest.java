@@ -218,4 +218,10 @@ class RecoverCommandTest {
     }
     assertEquals(List.of(), applied);
   }
+
+  @Test
+  void defusesSubjectOfForgedRecord() {
+    find(Area.KEYS, "signature/\033[2K;reboot", Consent.CHOICE);
+    shell.assertPrints("recover", "--choose 'signature/?[2K;reboot=fix'");
+  }
 }

@@ -261,6 +261,6 @@ final class RestoreAll {
               + step.note().map(" "::concat).orElse(""));
       lines.add("  " + step.details());
     }
-    return lines.toString();
+    return Formats.printable(lines.toString());
   }
 }

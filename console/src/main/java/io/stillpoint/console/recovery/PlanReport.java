@@ -1,6 +1,7 @@
 package io.stillpoint.console.recovery;
 
 import io.stillpoint.console.backend.Instances;
+import io.stillpoint.console.output.Formats;
 import io.stillpoint.engine.admin.BackendSummary;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Consent;
@@ -120,7 +121,7 @@ public record PlanReport(
     if (!command.isEmpty()) {
       paragraphs.add("To apply what is planned, run:\n  " + command);
     }
-    return paragraphs.toString();
+    return Formats.printable(paragraphs.toString());
   }
 
   private static String format(Entry finding) {

@@ -7,6 +7,7 @@ import io.stillpoint.console.command.AuditLog;
 import io.stillpoint.console.command.CommandException;
 import io.stillpoint.console.command.CommandName;
 import io.stillpoint.console.command.ShellCommand;
+import io.stillpoint.console.output.Formats;
 import io.stillpoint.console.output.OutputFormat;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
@@ -40,7 +41,8 @@ import picocli.CommandLine.Option;
     description =
         "Examines instances, declarations, keys, tables, triggers and the backup store."
             + " Changes nothing without --confirm or --yes. With either, applies the routine remedies"
-            + " and those that you choose, and exits with status 1 if anything remains.",
+            + " and those that you choose, and exits with status 1 if anything remains."
+            + " A restore of the home cannot be detected if all servers are new and no backup store has outlived it.",
     footer = {
       "  recover",
       "  recover --confirm 5f0c2a9e41d7b3688c1e07a4d92b6f13",
@@ -166,7 +168,7 @@ public final class Recover extends ShellCommand {
           "%s: %s\n  Applied (%s): %s"
               .formatted(each.subject(), each.problem(), each.remedy(), each.effect()));
     }
-    return paragraphs.add(outcome.remaining().format()).toString();
+    return Formats.printable(paragraphs.add(outcome.remaining().format()).toString());
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the declarations and triggers of a saved state, if a master key vouches for them. */
@@ -24,7 +25,21 @@ record SavedDeclarations(RecordEvidence evidence) {
     return signed
         .flatMap(text -> evidence.open(text, masterKey))
         .map(SavedDeclarations::select)
-        .orElseGet(() -> new Declared(List.of(), Map.of(), signed.map(text -> UNVERIFIED)));
+        .orElseGet(
+            () ->
+                new Declared(
+                    List.of(),
+                    Map.of(),
+                    signed.flatMap(text -> state).map(SavedDeclarations::unverified)));
+  }
+
+  /** Lists what an operator who has lost the master key must declare by hand. */
+  private static String unverified(SavedState state) {
+    return UNVERIFIED
+        + state.declarations().values().stream()
+            .sorted()
+            .map("\n  Unverified: "::concat)
+            .collect(Collectors.joining());
   }
 
   private static Declared select(DeploymentRecord record) {
