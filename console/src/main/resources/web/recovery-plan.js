@@ -1,5 +1,6 @@
 // The plan of the command recover. The page only shows it, because some remedies need a shell on the server's machine.
 
+import { currentUser } from './store.js';
 import { card, el, notice, paged, withData } from './ui.js';
 
 const PAGE_SIZE = 10;
@@ -30,4 +31,5 @@ function planView({ findings, unexamined, command: confirmation }) {
 }
 
 export const recoveryPlan = () =>
-  card('Recovery plan', 'For a restored, cloned or lost database', withData('recovery', planView));
+  card('Recovery plan', 'For a restored, cloned or lost database',
+    currentUser() ? withData('recovery', planView) : el('p.finding', 'Sign in to see the plan.'));

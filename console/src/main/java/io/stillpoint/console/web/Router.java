@@ -163,6 +163,10 @@ final class Router implements AdminServer.Handler {
               access.mayRead(exchange) ? dataFolder : ""));
     } else if (path.startsWith(API)) {
       access.requireReader(exchange);
+      if (path.equals("/api/recovery") && !isAuthenticated(exchange)) {
+        // The plan quotes operators and triggers, and making it examines every database.
+        throw new HttpException(401, "Sign in to see the recovery plan.");
+      }
       exchange.sendJson(
           200, status.read(path.substring(API.length()), settings.forRequest(exchange)));
     } else {

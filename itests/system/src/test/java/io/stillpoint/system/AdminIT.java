@@ -52,7 +52,6 @@ class AdminIT {
           "/api/migrations",
           "/api/backups:",
           "/api/archives",
-          "/api/recovery",
           "/api/archives:000000000000:Moved",
           "/api/verifications:000000000000:Moved",
           "/api/health",

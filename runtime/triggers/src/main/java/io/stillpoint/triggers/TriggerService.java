@@ -1,5 +1,6 @@
 package io.stillpoint.triggers;
 
+import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.deployment.record.DeploymentStore;

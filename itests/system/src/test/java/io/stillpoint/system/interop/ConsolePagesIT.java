@@ -217,6 +217,7 @@ class ConsolePagesIT {
 
     visit("recovery", "instance/local.*Planned.*table/Orders.*Choice.*Discards writes.*To apply");
     browser.screenshots("recovery-plan");
+    assertEquals(401, admin.get("api/recovery").statusCode());
     String options =
         browser
             .text()
