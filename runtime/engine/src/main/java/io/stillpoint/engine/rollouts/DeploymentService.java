@@ -52,8 +52,8 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
   private static final Duration JOB_LEASE = Duration.ofSeconds(20);
 
-  /** Lets a command follow one that has just failed on its first server. */
-  private static final Duration ROLLOUT_WAIT = Duration.ofSeconds(10);
+  /** Lets a command follow one that has just failed, even if its job must be claimed again. */
+  private static final Duration ROLLOUT_WAIT = JOB_LEASE.multipliedBy(2);
 
   private final BackendDirectory backends;
   private final Metadata metadata;
