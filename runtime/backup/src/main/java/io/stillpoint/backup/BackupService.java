@@ -450,4 +450,9 @@ public final class BackupService implements AutoCloseable {
     compressors.shutdown();
     runner.close();
   }
+
+  /** Returns whether the store and the buckets may be those of a clone's original. */
+  public boolean isIsolated() {
+    return context.host().isolation().isPresent();
+  }
 }

@@ -99,6 +99,9 @@ class ClonedHomeIT {
           "recover --yes --choose deployment/clone=detach --choose table/Far=abandon --discard-writes");
       staging.stop();
     }
+    // Until the store's setting was gone, the check of the disk space could make a temporary file.
+    Path store = folder.resolve("store");
+    storedFiles.put(store, Files.getLastModifiedTime(store));
     try (ServerProcess staging = startOnClone("pg");
         DynamoDbClient sdk = Workloads.connect(staging)) {
       put(staging, "Orders", 2);

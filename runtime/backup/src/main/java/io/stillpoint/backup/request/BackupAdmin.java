@@ -269,6 +269,10 @@ public final class BackupAdmin implements Backups {
 
   @Override
   public List<Path> folders() {
+    if (service.isIsolated()) {
+      // The check of the disk space writes to these folders.
+      return List.of();
+    }
     try {
       BackupSettings settings = service.stores().settings();
       Stream<Path> buckets =
