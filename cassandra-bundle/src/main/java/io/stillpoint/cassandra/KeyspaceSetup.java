@@ -6,6 +6,7 @@ import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
 import io.stillpoint.cassandra.cql.Database;
 import io.stillpoint.cassandra.layout.Schema;
+import io.stillpoint.support.lifecycle.CreationRefusal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,7 @@ record KeyspaceSetup(Database database, Settings settings) {
    * @param creationRefusal if present, why an empty keyspace must not be initialized
    * @throws UnsupportedException if an operator must change the configuration or the cluster
    */
-  void run(Optional<String> creationRefusal, Deadline deadline) {
+  void run(Optional<CreationRefusal> creationRefusal, Deadline deadline) {
     List<Node> nodes = localNodes();
     String partitioner = query("SELECT partitioner FROM system.local", null, deadline).getString(0);
     if (!partitioner.endsWith(".Murmur3Partitioner")) {
@@ -40,7 +41,7 @@ record KeyspaceSetup(Database database, Settings settings) {
         "SELECT id FROM system_schema.tables WHERE keyspace_name = '%s' AND table_name = 'catalog'"
             .formatted(database.keyspace());
     if (creationRefusal.isPresent() && query(catalog, null, deadline) == null) {
-      throw new UnsupportedException(creationRefusal.get());
+      throw new UnsupportedException(creationRefusal.get().raise());
     }
     Schema.requireReadable(database, deadline);
     prepareKeyspace(deadline);

@@ -21,6 +21,7 @@ import io.stillpoint.support.concurrent.Permits;
 import io.stillpoint.support.coordination.EpochMark;
 import io.stillpoint.support.drop.DropPoller;
 import io.stillpoint.support.drop.WakeReason;
+import io.stillpoint.support.lifecycle.CreationRefusal;
 import io.stillpoint.support.lifecycle.RemoteInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
 import java.time.Duration;
@@ -139,13 +140,13 @@ public final class PostgresInstance extends RemoteInstance<Databases> {
 
   /** Opens the databases and serves from them until the instance is closed. */
   private void serve() throws DatabaseException {
-    Optional<String> refusal = creationRefusal();
+    Optional<CreationRefusal> refusal = creationRefusal();
     if (refusal.isPresent()
         && !(Database.isInitialized(settings.instance(), settings.address(), dataPrimary)
             && (settings.catalog() == null
                 || Database.isInitialized(
                     settings.instance(), settings.catalog(), catalogPrimary)))) {
-      throw new DatabaseException(refusal.get(), false, null);
+      throw new DatabaseException(refusal.get().raise(), false, null);
     }
     EpochMark mark = settings.epochMark();
     if (settings.catalog() == null) {

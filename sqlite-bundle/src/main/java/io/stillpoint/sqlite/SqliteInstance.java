@@ -16,6 +16,7 @@ import io.stillpoint.sqlite.snapshot.StepListener;
 import io.stillpoint.sqlite.storage.SqliteStorage;
 import io.stillpoint.support.concurrent.Backoff;
 import io.stillpoint.support.concurrent.Permits;
+import io.stillpoint.support.lifecycle.CreationRefusal;
 import io.stillpoint.support.lifecycle.DelegatingStorage;
 import io.stillpoint.support.lifecycle.ReconnectingInstance;
 import io.stillpoint.support.lifecycle.StatusListener;
@@ -154,17 +155,17 @@ public final class SqliteInstance extends ReconnectingInstance<SqliteInstance.Se
   /** Opens the database, serves until the instance closes or the database fails, then closes it. */
   private void serve() throws DatabaseException {
     failure = null;
-    Optional<String> refusal = creationRefusal();
+    Optional<CreationRefusal> refusal = creationRefusal();
     if (refusal.isPresent() && (file == null || file.isEmpty())) {
       if (file != null) {
-        file.requireNeverUsed(refusal.get());
+        file.requireNeverUsed(refusal.get().raise());
       }
       String rescue =
           Optional.ofNullable(file)
               .flatMap(DatabaseFile::rescued)
               .map(saved -> "The database was lost, but a server saved its data in " + saved + ". ")
               .orElse("");
-      throw new DatabaseException(rescue + refusal.get(), false, null);
+      throw new DatabaseException(rescue + refusal.get().raise(), false, null);
     }
     Database database =
         Database.open(

@@ -9,6 +9,7 @@ import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.error.TransientException;
 import io.stillpoint.api.error.UnsupportedException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.support.lifecycle.CreationRefusal;
 import io.stillpoint.support.schema.FormatRange;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class DatabaseMonitor {
    * @return how long MongoDB keeps a snapshot, or empty if the user may not read that parameter
    * @throws UnsupportedException if the deployment or the stored layout is not supported
    */
-  public Optional<Duration> initialize(Optional<String> creationRefusal) {
+  public Optional<Duration> initialize(Optional<CreationRefusal> creationRefusal) {
     BsonDocument hello =
         database
             .calls()
@@ -82,7 +83,7 @@ public final class DatabaseMonitor {
                 requireReplicaSet(hello);
               }
               if (creationRefusal.isPresent() && !hasLayout(document(), call.deadline())) {
-                throw new UnsupportedException(creationRefusal.get());
+                throw new UnsupportedException(creationRefusal.get().raise());
               }
               requireLayout(call.deadline());
               return historyWindow(call.deadline());

@@ -155,7 +155,7 @@ class WrongDatabaseIT {
 
     stillpoint.awaitShown("d", "recover", "table/Kept=use-other");
     StillpointProcess adopt =
-        stillpoint.start("recover --choose table/Kept=use-other --yes", "--data", "d");
+        stillpoint.start("exec", "recover --choose table/Kept=use-other --yes", "--data", "d");
     assertEquals(0, adopt.awaitExit(), adopt::transcript);
     assertTrue(Requests.request(endpoint, "ListTables", "{}").contains("Kept"));
   }

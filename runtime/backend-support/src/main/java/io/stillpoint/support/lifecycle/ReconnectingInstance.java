@@ -50,7 +50,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
   private volatile boolean aborted;
   private volatile String unavailableReason = "it is connecting";
   private @Nullable String lastLoggedReason;
-  private Optional<String> creationRefusal = Optional.empty();
+  private volatile boolean creationRefused;
   private volatile List<Objection> objections = List.of();
 
   protected ReconnectingInstance(
@@ -106,12 +106,17 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
 
   /**
    * Returns why {@link #runSession} must fail instead of initializing an empty database, or empty
-   * if it may initialize one. If the reported failure includes this text, {@code recover} offers to
-   * start empty.
+   * if it may initialize one.
    */
-  protected final Optional<String> creationRefusal() {
-    creationRefusal = listener.creationRefusal(settings.location());
-    return creationRefusal;
+  protected final Optional<CreationRefusal> creationRefusal() {
+    return listener
+        .creationRefusal(settings.location())
+        .map(
+            reason ->
+                () -> {
+                  creationRefused = true;
+                  return reason;
+                });
   }
 
   /** Starts the background thread. Call once, after construction. */
@@ -123,6 +128,7 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
     try {
       for (int retries = 0; listener.mayOpen() && awaitServer(); retries++) {
         long start = System.nanoTime();
+        creationRefused = false;
         try {
           runSession();
         } catch (StorageException e) {
@@ -213,14 +219,13 @@ public abstract class ReconnectingInstance<S> implements BackendInstance {
       LOG.warn("Instance {} is {}: {}", settings.instance(), status, reason);
     }
     lastLoggedReason = reason;
-    objections =
-        status == InstanceStatus.SERVING || reason == null ? List.of() : objectionsIn(reason);
+    objections = status == InstanceStatus.SERVING ? List.of() : currentObjections();
     listener.changed(status, reason);
   }
 
-  private List<Objection> objectionsIn(String reason) {
+  private List<Objection> currentObjections() {
     List<Objection> found = new ArrayList<>();
-    if (creationRefusal.filter(reason::contains).isPresent()) {
+    if (creationRefused) {
       found.add(() -> listener.allowCreation(settings.location()));
     }
     objection().ifPresent(found::add);

@@ -116,6 +116,11 @@ public final class KnownDatabases {
     save(facts.withUsed(Stream.concat(kept, Stream.concat(holders.stream(), home))));
   }
 
+  /** Returns the instance that holds the {@link #boundStore}. */
+  Optional<String> boundHome() {
+    return Optional.of(facts).filter(Facts::isBound).map(Facts::home);
+  }
+
   boolean isHome(String instance) {
     return instance.equals(facts.home());
   }

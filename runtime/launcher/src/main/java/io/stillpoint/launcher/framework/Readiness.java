@@ -7,8 +7,6 @@ import io.stillpoint.server.config.Development;
 import io.stillpoint.server.config.SuppliedKey;
 import io.stillpoint.support.concurrent.Threads;
 import io.stillpoint.support.config.ConfigurationStatus;
-import io.stillpoint.support.config.StateFile;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -18,8 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +51,8 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
   private static final String CATCHING_UP =
       "(" + ConfigurationStatus.PID + "=" + ConfigurationProperties.STARTUP_PID + ")";
 
-  /** Finds the last home in the section {@code databases} of the local state. */
-  private static final Pattern LAST_HOME = Pattern.compile("^\\{\"home\":\"([^\"]+)\"");
+  /** The engine's property that names the instance on which this server last had its home. */
+  private static final String LAST_HOME = "stillpoint.engine.lastHome";
 
   private final BundleContext context;
   private final Bundle framework;
@@ -330,18 +326,11 @@ public final class Readiness implements AllServiceListener, SynchronousBundleLis
 
   /** Names the instance that holds the metadata store, if it is not the configured one. */
   private String previousHome() {
-    String data = context.getProperty("stillpoint.data");
-    try {
-      String known =
-          data == null ? "" : new StateFile(Path.of(data)).read().getOrDefault("databases", "");
-      Matcher last = LAST_HOME.matcher(known);
-      return last.find() && !last.group(1).equals(home)
-          ? ". This server's metadata store is on another instance: set home=" + last.group(1)
-          : "";
-    } catch (IOException e) {
-      // The engine reports a damaged file once the home instance is defined.
-      return "";
-    }
+    return Optional.ofNullable(find(null, "(" + LAST_HOME + "=*)"))
+        .map(service -> text(service, LAST_HOME))
+        .filter(last -> !last.equals(home))
+        .map(last -> ". This server's metadata store is on another instance: set home=" + last)
+        .orElse("");
   }
 
   /** The engine would otherwise run on its defaults, with another home instance or region. */
