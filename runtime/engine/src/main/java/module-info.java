@@ -45,7 +45,7 @@ module io.stillpoint.engine {
       io.stillpoint.backup,
       io.stillpoint.migration,
       io.stillpoint.triggers;
-  exports io.stillpoint.engine.deployment.record to
+  exports io.stillpoint.engine.deployment.signed to
       io.stillpoint.backup,
       io.stillpoint.triggers;
   exports io.stillpoint.engine.dynamodb to

@@ -84,7 +84,7 @@ class ArchitectureTest {
           // Jobs and their records.
           "job backend.JobBudget backend.Throttle",
           "deployment.Metadata deployment.RecordSigner deployment.SensitiveRecord",
-          "deployment.MetadataCollection deployment.Rows deployment.record deployment.LocalState",
+          "deployment.MetadataCollection deployment.Rows deployment.signed deployment.LocalState",
           // The change log.
           "changelog deployment.KnownTimelines");
 
@@ -242,7 +242,7 @@ class ArchitectureTest {
   void backgroundWorkReadsTheEngineClock() {
     assertNoCalls(
         resideInAnyPackage(ENGINE_AND_FEATURES)
-            .and(resideOutsideOfPackages(packages(ENGINE, "dynamodb item time"))),
+            .and(resideOutsideOfPackages(packages(ENGINE, "access dynamodb item time"))),
         "java.time.\\w+.(now|system|systemUTC|systemDefaultZone|tick.*)"
             + "|java.lang.System.currentTimeMillis|java.util.(Date|Calendar)\\..*");
   }

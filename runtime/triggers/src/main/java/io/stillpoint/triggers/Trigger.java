@@ -11,7 +11,7 @@ import io.stillpoint.api.storage.TableId;
 import io.stillpoint.engine.changelog.Bookmark;
 import io.stillpoint.engine.codec.Layout;
 import io.stillpoint.engine.codec.RecordCodec;
-import io.stillpoint.engine.deployment.record.DeploymentRecord;
+import io.stillpoint.engine.deployment.signed.DeploymentRecord;
 import io.stillpoint.protocol.model.StreamRef;
 import io.stillpoint.protocol.model.TableRef;
 import io.stillpoint.triggers.admin.Triggers.Definition;

@@ -6,7 +6,7 @@ import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.changelog.Bookmark;
-import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.protocol.error.ErrorType;

@@ -3,7 +3,7 @@ package io.stillpoint.triggers;
 import io.stillpoint.api.bytes.Bytes;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.deployment.record.DeploymentStore;
+import io.stillpoint.engine.deployment.signed.DeploymentStore;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.JobMonitor;
 import io.stillpoint.engine.job.JobRunner;

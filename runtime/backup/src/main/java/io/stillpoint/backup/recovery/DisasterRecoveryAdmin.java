@@ -11,7 +11,7 @@ import io.stillpoint.backup.request.BackupOperations;
 import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminErrors;
 import io.stillpoint.engine.admin.AdminException;
-import io.stillpoint.engine.deployment.record.RecordEvidence;
+import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.dynamodb.table.TableOperations;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.job.transfer.TableData;

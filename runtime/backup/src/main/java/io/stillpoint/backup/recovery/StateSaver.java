@@ -15,7 +15,7 @@ import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.catalog.LocatedTable;
 import io.stillpoint.engine.catalog.TableRegistration;
 import io.stillpoint.engine.deployment.KnownTimelines;
-import io.stillpoint.engine.deployment.record.RecordEvidence;
+import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import io.stillpoint.engine.time.Scheduler;
 import io.stillpoint.format.table.TableDefinition;

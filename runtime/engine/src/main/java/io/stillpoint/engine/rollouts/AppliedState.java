@@ -1,7 +1,7 @@
 package io.stillpoint.engine.rollouts;
 
 import static io.stillpoint.engine.codec.FieldType.mapOf;
-import static io.stillpoint.engine.deployment.record.DeploymentFormat.DECLARATION;
+import static io.stillpoint.engine.deployment.signed.DeploymentFormat.DECLARATION;
 
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.codec.RecordCodec;

@@ -8,7 +8,7 @@ import io.stillpoint.engine.codec.RecordCodec;
 import io.stillpoint.engine.codec.UnreadableRecordException;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.MetadataCollection;
-import io.stillpoint.engine.deployment.record.Rollout;
+import io.stillpoint.engine.deployment.signed.Rollout;
 import io.stillpoint.server.audit.AuditEvent;
 import java.util.Optional;
 import java.util.Set;

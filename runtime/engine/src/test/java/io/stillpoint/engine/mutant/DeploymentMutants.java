@@ -5,11 +5,11 @@ import java.util.List;
 
 /** Mutants that make a server accept a deployment record that does not descend from its own. */
 final class DeploymentMutants {
-  private static final String REVISION = "deployment/record/Revision.java";
-  private static final String TEST = "io.stillpoint.engine.deployment.record.DeploymentRecordTest#";
-  private static final String STORE = "deployment/record/DeploymentStore.java";
+  private static final String REVISION = "deployment/signed/Revision.java";
+  private static final String TEST = "io.stillpoint.engine.deployment.signed.DeploymentRecordTest#";
+  private static final String STORE = "deployment/signed/DeploymentStore.java";
   private static final String ROLLBACK =
-      "io.stillpoint.engine.deployment.record.RecordRollbackTest#";
+      "io.stillpoint.engine.deployment.signed.RecordRollbackTest#";
 
   private DeploymentMutants() {}
 

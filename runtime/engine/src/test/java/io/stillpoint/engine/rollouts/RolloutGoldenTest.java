@@ -7,7 +7,7 @@ import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.Declaration.Plugin;
 import io.stillpoint.engine.admin.DeploymentTarget.Occasion;
 import io.stillpoint.engine.admin.DeploymentTarget.Terms;
-import io.stillpoint.engine.deployment.record.Rollout;
+import io.stillpoint.engine.deployment.signed.Rollout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment.record;
+package io.stillpoint.engine.deployment.signed;
 
 import java.util.List;
 import java.util.Set;

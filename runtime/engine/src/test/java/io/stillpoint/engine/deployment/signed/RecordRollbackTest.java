@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment.record;
+package io.stillpoint.engine.deployment.signed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment.record;
+package io.stillpoint.engine.deployment.signed;
 
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
@@ -8,8 +8,8 @@ import io.stillpoint.engine.deployment.LocalState;
 import io.stillpoint.engine.deployment.Metadata;
 import io.stillpoint.engine.deployment.ServerRegistry;
 import io.stillpoint.engine.deployment.masterkey.RecordSignatures;
-import io.stillpoint.engine.deployment.record.RecordRows.Stored;
-import io.stillpoint.engine.deployment.record.Refusal.Cause;
+import io.stillpoint.engine.deployment.signed.RecordRows.Stored;
+import io.stillpoint.engine.deployment.signed.Refusal.Cause;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.server.audit.Actor;
 import io.stillpoint.server.audit.AuditEvent;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment.record;
+package io.stillpoint.engine.deployment.signed;
 
 import io.stillpoint.engine.admin.Declaration;
 import io.stillpoint.engine.admin.DeploymentTarget;

@@ -1,4 +1,4 @@
-package io.stillpoint.engine.deployment.record;
+package io.stillpoint.engine.deployment.signed;
 
 import static io.stillpoint.engine.codec.FieldType.BOOLEAN;
 import static io.stillpoint.engine.codec.FieldType.ISO_TIME;
