@@ -94,6 +94,8 @@ class WrongDatabaseIT {
     startWaiting("d", "state.json is unreadable or damaged");
 
     choose("server/state=reset");
+    // Without its state, the server cannot tell its SQLite home from a copy.
+    choose("deployment/clone=move");
 
     stillpoint.awaitShown("d", "table:list", "ACTIVE");
   }
@@ -186,6 +188,7 @@ class WrongDatabaseIT {
     Files.move(folder.resolve("moved"), folder.resolve("d"));
     Files.delete(folder.resolve("d/data/state.json"));
     server = stillpoint.serve(START);
+    choose("deployment/clone=move");
     stillpoint.awaitShown("d", "table:list", "ACTIVE");
     server.terminate();
     server.awaitExit();

@@ -181,14 +181,14 @@ class DeploymentIdTest {
 
   @Test
   void waitsForOperatorIfLocalStateIsDamaged() throws IOException {
-    startWithTable();
+    start("right").awaitServing().create("Music");
     server.close();
     Files.writeString(new StateFile(folder).path(), "");
-    start("local");
+    start("right");
 
     choose("server/state", "reset", Consent.CHOICE);
 
-    assertHasTableWithHome("local");
+    assertHasTableWithHome("right");
   }
 
   @Test
