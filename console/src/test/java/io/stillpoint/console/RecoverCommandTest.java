@@ -224,4 +224,16 @@ class RecoverCommandTest {
     find(Area.KEYS, "signature/\033[2K;reboot", Consent.CHOICE);
     shell.assertPrints("recover", "--choose 'signature/?[2K;reboot=fix'");
   }
+
+  @Test
+  @Tag("OPS-23")
+  void letsNoRemoteOperatorTakeOverFromOriginal() {
+    find(Area.INSTANCES, "deployment/clone", Consent.CHOICE);
+
+    assertThrows(
+        CommandException.class,
+        () -> runRemotely(Set.of(Permission.ADMINISTER), "--yes", "--choose=deployment/clone=fix"));
+
+    assertEquals(List.of(), applied);
+  }
 }

@@ -181,7 +181,13 @@ public final class Recover extends ShellCommand {
     boolean needsShell =
         !isReadOnly()
             && invoker().isRemote()
-            && plan().steps(choices).stream().map(Step::area).anyMatch(LOCAL_AREAS::contains);
+            && plan().steps(choices).stream().anyMatch(Recover::needsShell);
     return needsShell ? Set.of(Permission.SERVER_SHELL) : Set.of();
+  }
+
+  /** A choice can also take over the databases, functions or backup store of a clone's original. */
+  private static boolean needsShell(Step step) {
+    return LOCAL_AREAS.contains(step.area())
+        || (step.area() != Area.TABLES && step.remedy().consent() != Consent.ROUTINE);
   }
 }
