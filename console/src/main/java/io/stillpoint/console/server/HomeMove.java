@@ -45,7 +45,7 @@ public final class HomeMove extends ShellCommand {
       throw CommandException.failed(moved + e.getMessage() + " Then repeat this command.");
     }
     if (rollout.isEmpty()) {
-      return moved + "Set home=" + target + " in etc/stillpoint.cfg on any other servers.";
+      return moved + "Point home= or --database to it on any other servers.";
     }
     String unused = new RolloutOption().follow(require(jobService), rollout.get());
     return moved + "Its connection is now in etc/. Any other servers write theirs when they start.";

@@ -78,7 +78,7 @@ public final class MigrationFindings implements FindingSource {
         List.of(
             new Remedy(
                 "keep",
-                "Leaves the migration open; see migration:status.",
+                "Leaves the table read-only until migration:finish; see migration:status.",
                 Consent.ROUTINE,
                 () -> {}),
             new Remedy(

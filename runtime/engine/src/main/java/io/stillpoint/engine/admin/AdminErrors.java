@@ -22,7 +22,7 @@ public final class AdminErrors {
       return command.get();
     } catch (StaleRevisionException e) {
       throw new AdminException(
-          "The table changed while the command ran. Check " + statusCommand + " and try again.");
+          "Something changed while the command ran. Check " + statusCommand + " and try again.");
     } catch (OutcomeUnknownException e) {
       throw new AdminException(
           "The command may or may not have taken effect; check "

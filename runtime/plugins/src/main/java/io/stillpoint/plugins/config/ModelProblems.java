@@ -59,7 +59,8 @@ record ModelProblems(ConfigurationModel model, Set<String> registered) {
     String effect =
         conflict.contested() ? "What runs stays as it is, but a start disables it. " : "";
     if (!conflict.owners().contains(Owner.DEPLOYMENT)) {
-      return effect + "Keep only one.";
+      return (conflict.contested() ? "What runs stays as it is. " : "")
+          + "Keep only one before the next start.";
     }
     if (conflict.subject().equals(Subject.instance(model.home()))) {
       return "The home's connection is local. Run home:move --to "
