@@ -208,10 +208,6 @@ public final class BackupService implements AutoCloseable {
    * @throws BackupException if the store does not know the deployment, or it may still run
    */
   public void deleteDeployment(String id) {
-    Optional<String> isolation = context.host().isolation();
-    if (isolation.isPresent()) {
-      throw new BackupException(isolation.get());
-    }
     context.requireNoClone();
     BackupStore store = stores().store();
     // The clock can only refuse. A deployment that does run saves its state again.

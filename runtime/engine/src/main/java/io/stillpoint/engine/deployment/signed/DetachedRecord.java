@@ -61,16 +61,12 @@ public final class DetachedRecord implements OriginalsDeclarations {
             .entrySet()
             .removeIf(
                 setting ->
-                    isPlacement(setting.getKey())
+                    ServerKeys.placesTables(setting.getKey())
                         && !metadata.isHome(setting.getValue())
                         && !keptInstances.contains(setting.getValue()));
       }
       return new Declaration.Settings(settings.pid(), values);
     }
     return declaration;
-  }
-
-  private static boolean isPlacement(String key) {
-    return key.equals(ServerKeys.DEFAULT_INSTANCE.key()) || key.startsWith("place.");
   }
 }
