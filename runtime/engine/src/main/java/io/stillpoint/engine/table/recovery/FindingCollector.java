@@ -3,6 +3,7 @@ package io.stillpoint.engine.table.recovery;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.admin.RecoveryPlan;
 import io.stillpoint.engine.admin.RecoveryPlanner;
@@ -13,9 +14,11 @@ import io.stillpoint.engine.deployment.Timelines;
 import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.concurrent.Wait;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -67,7 +70,16 @@ public final class FindingCollector implements RecoveryPlanner {
   @Override
   public RecoveryPlan plan() {
     awaitVerdicts();
-    return new RecoveryPlan(sources.stream().map(RecoveryPlan.Section::examine).toList());
+    List<RecoveryPlan.Section> sections = new ArrayList<>();
+    sources.forEach(source -> sections.add(RecoveryPlan.Section.examine(source)));
+    for (Finding.Area area : Finding.Area.values()) {
+      if (sources.stream().noneMatch(source -> source.area() == area)) {
+        sections.add(
+            new RecoveryPlan.Section(
+                area, List.of(), Optional.of("That part of the server is not running.")));
+      }
+    }
+    return new RecoveryPlan(sections);
   }
 
   /** Brings the periodic check forward, so that the plan covers a restore of a moment ago. */
