@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("OPS-2")
+@Tag("OPS-26")
 class DeploymentOptionsTest {
   private static final Map<String, String> ENVIRONMENT =
       Map.of("STILLPOINT_DATABASE", "postgres://app@db/t", "STILLPOINT_MASTER_KEY", "env:PATH");

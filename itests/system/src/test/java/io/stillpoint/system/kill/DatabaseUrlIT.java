@@ -20,7 +20,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts servers directly on a database. */
-@Tag("OPS-2")
+@Tag("OPS-26")
 class DatabaseUrlIT {
   @TempDir Path first;
   @TempDir Path second;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Loses one of two servers, together with its data folder. */
-@Tag("OPS-17")
+@Tag("OPS-26")
 @Tag("slow")
 class ReplacementIT {
   @TempDir Path folder;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("OPS-2")
+@Tag("OPS-26")
 class HomeDatabaseTest {
   @ParameterizedTest
   @CsvSource(
