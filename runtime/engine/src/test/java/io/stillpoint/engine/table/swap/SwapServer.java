@@ -70,6 +70,7 @@ final class SwapServer implements AutoCloseable {
   final ControlPlane control;
   final TestDeployment deployment;
   final NameRegistry registry;
+  private final boolean sharesHome;
 
   final JobMonitor monitor;
   private final EngineService engine;
@@ -97,6 +98,7 @@ final class SwapServer implements AutoCloseable {
       Duration lease,
       String home,
       Path folder) {
+    sharesHome = folder != null;
     this.instances = instances;
     SettingsSource settings =
         new SettingsSource(
@@ -168,9 +170,9 @@ final class SwapServer implements AutoCloseable {
         (name, backend) -> {
           if (name.equals("local") || (folder != null && !name.startsWith("generic"))) {
             // The other instances get the generic store, which only a home instance uses.
-            backends.services().addCoordination(backend.coordination(), properties(name));
+            backends.services().addCoordination(backend.coordination(), ownProperties(name));
           }
-          backends.services().addStorage(backend.storage(), properties(name));
+          backends.services().addStorage(backend.storage(), ownProperties(name));
         });
     context =
         new SwapContext(
@@ -192,6 +194,15 @@ final class SwapServer implements AutoCloseable {
         () -> "every instance serves: " + backends.instances(),
         () -> backends.instances().stream().allMatch(state -> state.isServing()));
     return this;
+  }
+
+  /** A second data folder on a private home would look like a clone. */
+  private Map<String, Object> ownProperties(String instance) {
+    Map<String, Object> properties = properties(instance);
+    if (sharesHome && instance.equals("local")) {
+      properties.put(BackendProperties.UPDATE_MODE, UpdateMode.OVERLAPPING.name());
+    }
+    return properties;
   }
 
   static Map<String, Object> properties(String instance) {
@@ -404,7 +415,7 @@ final class SwapServer implements AutoCloseable {
 
   /** Changes one service property of an instance. */
   void setProperty(String instance, String key, Object value) {
-    Map<String, Object> properties = properties(instance);
+    Map<String, Object> properties = ownProperties(instance);
     properties.put(key, value);
     backends.services().updateCoordination(instances.get(instance).coordination(), properties);
     backends.services().updateStorage(instances.get(instance).storage(), properties);
