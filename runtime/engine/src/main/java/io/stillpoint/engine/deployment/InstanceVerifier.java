@@ -170,9 +170,15 @@ public final class InstanceVerifier {
                 : "the home is now '" + home + "', which does not hold it"));
   }
 
-  /** A server of a clone follows it to its new ID. A server of the original does not. */
+  /**
+   * A server of a clone follows it to its new ID. A server of the original does not. The rows are
+   * unsigned, so they must not lead back to a former ID: the server has given up its copy of that
+   * record, and would accept a replayed one.
+   */
   private boolean wasDetachedMeanwhile(StoreIdentity found) {
-    return !found.detached().isEmpty() && timelines.wasOnPossibleClone();
+    return !found.detached().isEmpty()
+        && timelines.wasOnPossibleClone()
+        && !databases.hasLeft(found.deployment());
   }
 
   /** Lets a database join this deployment, and returns a problem if it has joined another. */

@@ -12,6 +12,7 @@ import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.backend.Lease;
 import io.stillpoint.engine.codec.RecordCodec;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -70,7 +71,12 @@ public final class KnownDatabases {
     }
   }
 
+  private static final RecordCodec<Set<String>> FORMER_IDS =
+      RecordCodec.json(
+          "former deployment IDs", fields -> fields.required("ids", setOf(TEXT), ids -> ids));
+
   private final LocalState state;
+  private final LocalState.Section<Set<String>> formerIds;
   private final LocalState.Section<Facts> saved;
 
   /** Changed only while synchronized. Unlike the saved facts, these cover instances in memory. */
@@ -86,6 +92,7 @@ public final class KnownDatabases {
     this.state = state;
     saved = state.section("databases", Facts.CODEC, new Facts(null, null, Map.of(), Set.of()));
     facts = saved.get();
+    formerIds = state.section("formerDeployments", FORMER_IDS, Set.of());
   }
 
   /** Returns whether an instance holds tables, or a metadata store that has been used. */
@@ -142,12 +149,28 @@ public final class KnownDatabases {
 
   /** Records where the verified metadata store is. A bound server stays bound. */
   synchronized void setHome(String instance, StoreIdentity store) {
+    boundStore()
+        .map(StoreIdentity::deployment)
+        .filter(id -> !id.equals(store.deployment()))
+        .ifPresent(this::addFormerId);
     Facts next = new Facts(instance, store, facts.locations(), facts.used());
     save(
         facts.isBound()
             ? next.withUsed(Stream.concat(next.used().stream(), Stream.of(instance)))
             : next);
     homeVerified = true;
+  }
+
+  /** Returns whether this server has left a deployment by a detachment. */
+  boolean hasLeft(String deployment) {
+    return formerIds.get().contains(deployment);
+  }
+
+  /** The save of the new ID syncs this too. */
+  private void addFormerId(String deployment) {
+    Set<String> ids = new HashSet<>(formerIds.get());
+    ids.add(deployment);
+    formerIds.setWithoutSync(ids);
   }
 
   /** Makes an admitted instance the home of a server that is not bound. Blocks. */

@@ -8,12 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stillpoint.api.backend.UpdateMode;
 import io.stillpoint.engine.admin.AdminException;
+import io.stillpoint.engine.deployment.timeline.InstanceRecord;
+import io.stillpoint.engine.deployment.timeline.UnconfirmedMove;
 import io.stillpoint.engine.testing.Remedies;
 import io.stillpoint.postgres.database.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -198,6 +202,35 @@ class ClonedHomeTest extends TimelineFixture {
     assertIsolated(staging);
     assertNotIsolated(first);
     assertFalse(first.warns(HOME) || first.warns(EXTRA));
+  }
+
+  /** Back under its first ID, the server would accept any record that was ever signed under it. */
+  @Test
+  void refusesForgedDetachmentThatLeadsBackToFormerId() {
+    Metadata metadata = first.deployment.metadata;
+    String original = first.deployment.id.get(deadline());
+    InstanceRecord home = metadata.call(Timelines::readAll).get(HOME);
+    metadata.put(
+        Timelines.COLLECTION, HOME, home.withMove(new UnconfirmedMove(Set.of(), 0, true)).encode());
+    first.stamp(HOME);
+    forgeDetachmentAs("forged");
+
+    forgeDetachmentAs(original);
+
+    assertFalse(first.backends.isServing(HOME));
+  }
+
+  private void forgeDetachmentAs(String id) {
+    StoreIdentity.update(
+        home.database.coordination(),
+        old -> new StoreIdentity(id, old.moves(), Set.of(), Map.of(HOME, old.deployment())),
+        deadline());
+    await(
+        "the server has judged the ID",
+        () ->
+            first.backends.admission().awaitsRecovery(HOME)
+                || (first.deployment.id.get(deadline()).equals(id)
+                    && first.backends.isServing(HOME)));
   }
 
   private Address cloneHome() throws IOException {
