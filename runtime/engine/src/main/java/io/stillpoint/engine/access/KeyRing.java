@@ -301,7 +301,7 @@ public final class KeyRing {
   }
 
   private List<StoredKey> active(List<StoredKey> keys) {
-    return keys.stream().filter(key -> !isRevoked(key)).toList();
+    return keys.stream().filter(key -> !key.isRevoked() && !isRevoked(key)).toList();
   }
 
   private void store(StoredKey key, Deadline deadline) {
@@ -435,7 +435,7 @@ public final class KeyRing {
     Map<String, Credential> usable = new HashMap<>();
     Set<String> undecryptable = new HashSet<>();
     for (StoredKey key : keys) {
-      if (isRevoked(key)) {
+      if (key.isRevoked() || isRevoked(key)) {
         if (!isLoaded() && options.origin(key).isPresent()) {
           LOG.warn("The supplied access key {} was revoked, and stays revoked.", key.id());
         }

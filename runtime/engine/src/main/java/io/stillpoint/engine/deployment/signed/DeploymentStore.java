@@ -277,8 +277,12 @@ public final class DeploymentStore {
    * Applies withdrawals on this server. The next read passes them on. Does not use the database.
    */
   public void remember(Collection<Withdrawal> withdrawals) {
-    if (!withdrawn().containsAll(withdrawals)) {
-      changeCopy(local -> local.with(withdrawals));
+    List<Withdrawal> added =
+        withdrawals.stream()
+            .filter(each -> !withdrawn().contains(each) && each.isWellFormed())
+            .toList();
+    if (!added.isEmpty()) {
+      changeCopy(local -> local.with(added));
     }
   }
 

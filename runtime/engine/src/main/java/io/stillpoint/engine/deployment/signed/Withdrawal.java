@@ -2,6 +2,7 @@ package io.stillpoint.engine.deployment.signed;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The end of a credential or a trigger. It is final, so withdrawals from any source and in any
@@ -10,6 +11,8 @@ import java.util.Optional;
  * @param id the digest of an operator's token, an access key ID, or a trigger's ID
  */
 public record Withdrawal(Kind kind, String id) implements Comparable<Withdrawal> {
+  private static final Pattern ID = Pattern.compile("\\p{Graph}{1,128}");
+
   /** The names are stored. */
   public enum Kind {
     OPERATOR,
@@ -34,6 +37,11 @@ public record Withdrawal(Kind kind, String id) implements Comparable<Withdrawal>
         .filter(kind -> text.startsWith(kind + "/"))
         .map(kind -> new Withdrawal(kind, text.substring(text.indexOf('/') + 1)))
         .findAny();
+  }
+
+  /** Returns false for an ID that no server issues, and that a database may be unable to store. */
+  boolean isWellFormed() {
+    return ID.matcher(id).matches();
   }
 
   @Override

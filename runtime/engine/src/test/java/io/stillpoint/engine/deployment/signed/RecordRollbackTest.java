@@ -171,6 +171,13 @@ class RecordRollbackTest {
     assertEquals(Set.of(), operators(first));
   }
 
+  /** A database that cannot store such an ID would keep all later withdrawals from being shared. */
+  @Test
+  void ignoresForgedWithdrawalsThatCanNameNothing() {
+    first.remember(List.of(Withdrawal.ofKey("\0"), Withdrawal.ofKey("x".repeat(10_000))));
+    assertEquals(0, first.withdrawn().size());
+  }
+
   @Test
   void refusesForgedDescendant() throws IOException {
     add(server("other"), "ada");
