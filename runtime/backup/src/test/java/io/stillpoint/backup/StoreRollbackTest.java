@@ -115,6 +115,18 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  void namesLostAccessKeyThatNoServerRemembers() throws IOException {
+    key(first, "earlier");
+    Path dump = dump();
+    key(first, "later");
+    BackupServer next = replaceServerAndHome(dump);
+
+    awaitTakeover(next);
+
+    assertContains("access keys: later.", next.findings.findings().get(0).problem());
+  }
+
+  @Test
   void revealsRollbackToNewServerUntilRecover() throws IOException {
     Path dump = dump();
     first.createTable("Later", 0, 1);

@@ -8,6 +8,7 @@ import io.stillpoint.backup.config.StoreOwner;
 import io.stillpoint.backup.files.Fork;
 import io.stillpoint.backup.files.SavedState;
 import io.stillpoint.backup.store.BackupStore;
+import io.stillpoint.engine.access.KeyRecovery;
 import io.stillpoint.engine.admin.AdminException;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.Finding.Consent;
@@ -37,17 +38,20 @@ public final class StoreFindings implements FindingSource {
   private final StoreOwner owner;
   private final StoreTakeover takeover;
   private final StateSaver saver;
+  private final KeyRecovery keys;
 
   @Activate
   public StoreFindings(
       @Reference FeatureHost host,
       @Reference BackupStores stores,
       @Reference StoreTakeover takeover,
-      @Reference StateSaver saver) {
+      @Reference StateSaver saver,
+      @Reference KeyRecovery keys) {
     this.host = host;
     this.stores = stores;
     this.takeover = takeover;
     this.saver = saver;
+    this.keys = keys;
     owner = new StoreOwner(host, stores);
   }
 
@@ -70,15 +74,15 @@ public final class StoreFindings implements FindingSource {
     forks.forEach(key -> Fork.loadIntact(store, key).map(Fork::state).ifPresent(lost::add));
     if (access instanceof Forked forked) {
       SavedState.loadIntact(store, host.deploymentId()).ifPresent(lost::add);
-      return List.of(beforeTakeover(store, forked, forks, describeLostTables(lost)));
+      return List.of(beforeTakeover(store, forked, forks, describeLosses(lost)));
     }
     return forks.isEmpty()
         ? List.of()
-        : List.of(rolledBack(describeLostTables(lost), () -> release(store, forks)));
+        : List.of(rolledBack(describeLosses(lost), () -> release(store, forks)));
   }
 
   private Finding beforeTakeover(
-      BackupStore store, Forked forked, List<String> forks, String lostTables) {
+      BackupStore store, Forked forked, List<String> forks, String losses) {
     Runnable action =
         () -> {
           takeover.takeOver(store, forked);
@@ -88,7 +92,7 @@ public final class StoreFindings implements FindingSource {
         };
     boolean contested = takeover.hasSeenRival(forked);
     if (forked.newTimeline() && !contested) {
-      return rolledBack(lostTables, action);
+      return rolledBack(losses, action);
     }
     String problem =
         contested
@@ -100,17 +104,35 @@ public final class StoreFindings implements FindingSource {
         "Takes the backup store over now. Any other copy stops making backups." + RETENTION;
     return new Finding(
         SUBJECT,
-        problem + lostTables,
+        problem + losses,
         List.of(new Remedy("take-over", effect, Consent.CHOICE, action)));
   }
 
   /** The remedy reads the same before and after the takeover, which may precede a confirmation. */
-  private static Finding rolledBack(String lostTables, Runnable action) {
+  private static Finding rolledBack(String losses, Runnable action) {
     String effect = "Keeps backing up the current timeline." + RETENTION;
     return new Finding(
         SUBJECT,
-        ROLLED_BACK + lostTables,
+        ROLLED_BACK + losses,
         List.of(new Remedy("acknowledge", effect, Consent.ROUTINE, action)));
+  }
+
+  private String describeLosses(List<SavedState> states) {
+    return describeLostTables(states) + describeLostKeys(states);
+  }
+
+  private String describeLostKeys(List<SavedState> states) {
+    List<String> missing =
+        states.stream()
+            .flatMap(state -> keys.forgotten(state.keys()).stream())
+            .distinct()
+            .sorted()
+            .toList();
+    return missing.isEmpty()
+        ? ""
+        : (" Only the other history has these access keys: %s. Run recover on a server that has"
+                + " seen them, or replace them with key:create.")
+            .formatted(String.join(", ", missing));
   }
 
   private String describeLostTables(List<SavedState> states) {

@@ -7,6 +7,7 @@ import io.stillpoint.protocol.error.ServiceException;
 import io.stillpoint.support.config.SecretReference;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -72,14 +73,7 @@ public final class KeyRecovery {
    */
   public Map<String, Outcome> restore(
       Map<String, String> rows, Set<String> revoked, @Nullable Path masterKey, boolean apply) {
-    List<StoredKey> saved =
-        rows.entrySet().stream()
-            .map(
-                row ->
-                    new VersionedRow(
-                        KeyRows.COLLECTION.name(), row.getKey(), 1, Bytes.utf8(row.getValue())))
-            .map(StoredKey::decode)
-            .toList();
+    List<StoredKey> saved = toRows(rows).stream().map(StoredKey::decode).toList();
     MasterKey given = masterKey == null ? null : read(masterKey, saved);
     Set<String> banned = new HashSet<>(revoked);
     // A dry run adds nothing, and only reads the IDs that this server knows to be revoked.
@@ -112,6 +106,27 @@ public final class KeyRecovery {
       outcomes.putIfAbsent(key.name(), outcome);
     }
     return outcomes;
+  }
+
+  /** Returns the names of the saved keys of which neither the store nor this server has a trace. */
+  public List<String> forgotten(Map<String, String> rows) {
+    Set<String> known = new HashSet<>();
+    ring.refresh().forEach(key -> known.add(key.id()));
+    ring.lost().forEach(key -> known.add(key.id()));
+    known.addAll(ring.addRevoked(Set.of()));
+    return KeyRows.decodeReadable(toRows(rows), new ArrayList<>()).stream()
+        .filter(key -> !known.contains(key.id()))
+        .map(StoredKey::name)
+        .toList();
+  }
+
+  private static List<VersionedRow> toRows(Map<String, String> saved) {
+    return saved.entrySet().stream()
+        .map(
+            row ->
+                new VersionedRow(
+                    KeyRows.COLLECTION.name(), row.getKey(), 1, Bytes.utf8(row.getValue())))
+        .toList();
   }
 
   private static MasterKey read(Path file, List<StoredKey> saved) {
