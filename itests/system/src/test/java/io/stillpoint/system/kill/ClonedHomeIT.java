@@ -114,6 +114,17 @@ class ClonedHomeIT {
   }
 
   @Test
+  @Tag("ci")
+  void plansWithoutProductionsStoreOnceDetached() throws Exception {
+    try (ServerProcess staging = startOnClone("pg")) {
+      String remaining = staging.shell("recover --yes --choose deployment/clone=detach");
+
+      assertTrue(remaining.contains("Applied (detach)"), remaining);
+      assertFalse(remaining.contains("store/backups"), remaining);
+    }
+  }
+
+  @Test
   void takesOverOnceTheMoveIsConfirmed() throws Exception {
     try (ServerProcess moved = startOnClone("pg");
         DynamoDbClient sdk = Workloads.connect(moved)) {

@@ -32,6 +32,9 @@ public interface Deployment {
    */
   Optional<Declarations> learn();
 
+  /** Lets this server apply the declarations now, and waits some seconds for that. Never fails. */
+  void catchUp();
+
   /** Reads the declarations in order to change one. Fails if a rollout does not end in seconds. */
   Declarations readForChange();
 

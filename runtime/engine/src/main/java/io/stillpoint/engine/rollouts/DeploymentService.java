@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -50,6 +51,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private static final String STATUS_COMMAND = "job:list";
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration JOB_LEASE = Duration.ofSeconds(20);
 
   /** Lets a command follow one that has just failed, even if its job must be claimed again. */
@@ -66,6 +68,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
   private final Scheduler scheduler;
 
   private final AtomicBoolean reconciling = new AtomicBoolean();
+  private final AtomicLong completedPasses = new AtomicLong();
 
   private final Consumer<String> instanceListener = this::onInstanceChanged;
 
@@ -153,6 +156,7 @@ public final class DeploymentService implements Deployment, HealthCheck {
       starting = false;
       reconciling.set(false);
       finishStart();
+      completedPasses.incrementAndGet();
     }
   }
 
@@ -200,6 +204,21 @@ public final class DeploymentService implements Deployment, HealthCheck {
       }
     }
     return Optional.of(lastKnown());
+  }
+
+  @Override
+  public void catchUp() {
+    // Two passes, because one may have begun with an earlier revision.
+    long awaited = completedPasses.get() + 2;
+    if (target != null && backends.isServing(metadata.home())) {
+      Wait.until(
+          Deadline.after(CATCH_UP_TIMEOUT),
+          BUSY_INTERVAL,
+          () -> {
+            check();
+            return completedPasses.get() >= awaited || !store.isReachable();
+          });
+    }
   }
 
   @Override

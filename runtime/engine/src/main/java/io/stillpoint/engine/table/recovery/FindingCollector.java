@@ -3,6 +3,7 @@ package io.stillpoint.engine.table.recovery;
 import io.stillpoint.api.backend.InstanceStatus;
 import io.stillpoint.api.error.StorageException;
 import io.stillpoint.api.storage.Deadline;
+import io.stillpoint.engine.admin.Deployment;
 import io.stillpoint.engine.admin.Finding;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.admin.RecoveryPlan;
@@ -45,6 +46,7 @@ public final class FindingCollector implements RecoveryPlanner {
   private final BackendDirectory backends;
   private final Metadata metadata;
   private final Timelines timelines;
+  private final Deployment deployment;
   private final List<FindingSource> sources;
 
   @Activate
@@ -52,6 +54,7 @@ public final class FindingCollector implements RecoveryPlanner {
       @Reference BackendDirectory backends,
       @Reference Metadata metadata,
       @Reference Timelines timelines,
+      @Reference Deployment deployment,
       @Reference(
               service = FindingSource.class,
               cardinality = ReferenceCardinality.MULTIPLE,
@@ -60,6 +63,7 @@ public final class FindingCollector implements RecoveryPlanner {
     this.backends = backends;
     this.metadata = metadata;
     this.timelines = timelines;
+    this.deployment = deployment;
     // The order of registration differs between servers, but a plan's code must not.
     this.sources =
         sources.stream()
@@ -69,6 +73,8 @@ public final class FindingCollector implements RecoveryPlanner {
 
   @Override
   public RecoveryPlan plan() {
+    // A remedy may have just changed which instances and backup store this server should use.
+    deployment.catchUp();
     awaitVerdicts();
     List<RecoveryPlan.Section> sections = new ArrayList<>();
     sources.forEach(source -> sections.add(RecoveryPlan.Section.examine(source)));
