@@ -123,6 +123,15 @@ class DatabaseUrlIT {
     servers.start(second, Map.of("STILLPOINT_DATABASE", url)).awaitOutput("(--master-key)");
   }
 
+  @Test
+  @Tag("slow")
+  void saysHowToKeepTheFormerHomeAfterMove() throws Exception {
+    ServerProcess server = servers.start(first, servers.newDatabase());
+    server.command("instance:add next --backend sqlite path=next.db");
+    String advice = server.shell("home:move --to next");
+    assertTrue(advice.contains("instance:add main"), advice);
+  }
+
   private void assertWaits(String reason, String url) throws Exception {
     try (ServerProcess server = ServerProcess.startUntil(first, reason, "--database=" + url)) {
       assertFalse(server.output().contains("serves DynamoDB requests"), server::output);

@@ -45,7 +45,7 @@ public final class MetadataStoreCheck implements HealthCheck, MetricSource {
           ? new Result(Result.Status.OK, "Responding on " + home)
           : new Result(
               Result.Status.WARN,
-              "Responding on %s, but a start depends on '%s'. Set home=%s in etc/stillpoint.cfg or, if this server has --database, give that the new URL with ?instance=%<s."
+              "Responding on %s, but a start depends on '%s'. Set home=%s in etc/stillpoint.cfg or, if this server has --database, give that the new URL with ?instance=%<s, and run instance:add %2$s if it still holds tables."
                   .formatted(home, settings.configuredHome(), metadata.home()));
     }
     return cache.isReady()
