@@ -123,7 +123,9 @@ final class BackupServer implements AutoCloseable {
     saver =
         new StateSaver(
             engine.host, service, new KeyRecovery(keys), TestKeys.evidence(keys), takeover);
-    findings = new StoreFindings(engine.host, stores, takeover, saver, new KeyRecovery(keys));
+    findings =
+        new StoreFindings(
+            engine.host, stores, takeover, saver, new KeyRecovery(keys), TestKeys.evidence(keys));
     recovery =
         new DisasterRecoveryAdmin(
             service,

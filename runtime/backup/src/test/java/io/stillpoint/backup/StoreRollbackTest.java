@@ -127,6 +127,18 @@ class StoreRollbackTest extends DeploymentsFixture {
   }
 
   @Test
+  void reportsLostRecordThatAnotherMasterKeyHasSigned() throws IOException {
+    Path dump = dump();
+    TestKeys.records(first.keys).update(record -> record.withTrigger("later", "{}"));
+    saveAndLose(first);
+    BackupServer next = startOn("next", dump);
+
+    awaitTakeover(next);
+
+    assertContains("another master key", next.findings.findings().get(0).problem());
+  }
+
+  @Test
   void revealsRollbackToNewServerUntilRecover() throws IOException {
     Path dump = dump();
     first.createTable("Later", 0, 1);

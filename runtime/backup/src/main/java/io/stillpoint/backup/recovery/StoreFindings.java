@@ -15,6 +15,7 @@ import io.stillpoint.engine.admin.Finding.Consent;
 import io.stillpoint.engine.admin.Finding.Remedy;
 import io.stillpoint.engine.admin.FindingSource;
 import io.stillpoint.engine.catalog.TableRegistration;
+import io.stillpoint.engine.deployment.signed.RecordEvidence;
 import io.stillpoint.engine.feature.FeatureHost;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class StoreFindings implements FindingSource {
   private final StoreTakeover takeover;
   private final StateSaver saver;
   private final KeyRecovery keys;
+  private final RecordEvidence evidence;
 
   @Activate
   public StoreFindings(
@@ -46,12 +48,14 @@ public final class StoreFindings implements FindingSource {
       @Reference BackupStores stores,
       @Reference StoreTakeover takeover,
       @Reference StateSaver saver,
-      @Reference KeyRecovery keys) {
+      @Reference KeyRecovery keys,
+      @Reference RecordEvidence evidence) {
     this.host = host;
     this.stores = stores;
     this.takeover = takeover;
     this.saver = saver;
     this.keys = keys;
+    this.evidence = evidence;
     owner = new StoreOwner(host, stores);
   }
 
@@ -118,7 +122,19 @@ public final class StoreFindings implements FindingSource {
   }
 
   private String describeLosses(List<SavedState> states) {
-    return describeLostTables(states) + describeLostKeys(states);
+    return describeLostTables(states) + describeLostKeys(states) + describeIgnoredRecord(states);
+  }
+
+  private String describeIgnoredRecord(List<SavedState> states) {
+    boolean verified =
+        states.stream()
+            .flatMap(state -> state.record().stream())
+            .allMatch(text -> evidence.open(text, null).isPresent());
+    return verified
+        ? ""
+        : " The other history's deployment record is ignored, because another master key has signed"
+            + " it. Revoked operators and deleted triggers may be back. Check operator:list,"
+            + " trigger:list, instance:list and setting:list.";
   }
 
   private String describeLostKeys(List<SavedState> states) {

@@ -225,6 +225,19 @@ class RecordRollbackTest {
   }
 
   @Test
+  void evidenceOutlastsRotationIfServerHasBothMasterKeys() throws IOException {
+    revoke(first, "old");
+    KeyRing rotated = ring("first");
+    rotated.rotate(key -> List.of());
+    String evidence = TestKeys.evidence(rotated).export().orElseThrow();
+    restore.run();
+    KeyRing next = ring("new");
+    Files.copy(folders.resolve("first/master.key"), folders.resolve("new/master.key.new"));
+    TestKeys.evidence(next).offer(evidence);
+    assertEquals(Set.of(), operators(TestKeys.records(next)));
+  }
+
+  @Test
   void divergedEvidenceWaitsForChoiceExceptForWithdrawals() throws IOException {
     revoke(first, "old");
     diverge();
