@@ -67,7 +67,8 @@ public final class CloneFindings implements FindingSource {
             "detach",
             "Makes this copy a deployment of its own. It keeps the tables of its home, and gives up"
                 + " the original's other databases, triggers, migrations and backup store.",
-            move.detaching() ? Consent.ROUTINE : Consent.CHOICE,
+            // Even if it was interrupted, because the row that says so is not signed.
+            Consent.CHOICE,
             () -> detach(move));
     if (move.detaching()) {
       return new Finding(SUBJECT, "The detachment of this clone was interrupted.", List.of(detach));

@@ -171,8 +171,8 @@ class ClonedHomeTest extends TimelineFixture {
     Server restarted = startOn("staging", clone);
 
     assertIsolated(restarted);
-    assertEquals(List.of(SUBJECT + "=detach ROUTINE"), Remedies.offered(findings(restarted)));
-    Remedies.applyRoutine(findings(restarted));
+    assertEquals(List.of(SUBJECT + "=detach CHOICE"), Remedies.offered(findings(restarted)));
+    Remedies.apply(findings(restarted), SUBJECT, "detach");
     assertDetached(restarted);
   }
 
