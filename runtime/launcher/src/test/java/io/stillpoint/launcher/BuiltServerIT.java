@@ -237,12 +237,12 @@ class BuiltServerIT {
     }
   }
 
-  /** Config Admin rejects keys that differ only in case. The defaults must not take over. */
+  /** Config Admin rejects an empty key. The defaults must not take over. */
   @Test
   @Tag("OPS-5")
   void refusesToStartWithoutFileThatCannotBeLoaded() throws Exception {
     Path etc = Files.createDirectories(folder.resolve("d/etc"));
-    Files.writeString(etc.resolve("io.stillpoint.backup.cfg"), "store=a\nStore=b\n");
+    Files.writeString(etc.resolve("io.stillpoint.backup.cfg"), "store=a\n=b\n");
 
     assertStartFails(
         6, "io.stillpoint.backup.cfg cannot be loaded: ", "--data", "d", "--port", "0");
