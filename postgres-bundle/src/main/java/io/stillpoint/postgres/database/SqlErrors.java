@@ -176,7 +176,7 @@ public final class SqlErrors {
               + address.database()
               + "' at "
               + address.describeHosts()
-              + ": create it, encoded in UTF-8.",
+              + ". If it has moved or is lost, correct the settings or restore it. For a new instance, create it, encoded in UTF-8.",
           false,
           e);
     }
